@@ -16,6 +16,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.service.Caller;
 import java.time.Clock;
 import java.time.Instant;
@@ -284,6 +285,21 @@ class ArchitectureTest {
             .because("rights, audit and limits are decided at one gate, by caller and action");
 
     @ArchTest
+    static final ArchRule everyUseCaseAsksTheGate = methods()
+            .that()
+            .arePublic()
+            .and()
+            .areDeclaredInClassesThat()
+            .resideInAPackage(NODE + "service")
+            .should(new ArchCondition<JavaMethod>("ask the gate, if they have a caller") {
+                @Override
+                public void check(JavaMethod method, ConditionEvents events) {
+                    events.add(new SimpleConditionEvent(
+                            method, !hasCaller(method) || reachesTheGate(method), method.getFullName()));
+                }
+            });
+
+    @ArchTest
     static final ArchRule aReplicaIsMadeOfPorts = noClasses()
             .that()
             .resideInAPackage(NODE + "replica..")
@@ -446,4 +462,16 @@ class ArchitectureTest {
             .haveNameMatching(".*(Manager|Utils?|Helper|Impl)")
             .allowEmptyShould(true)
             .because("a class is named after what it is");
+
+    private static boolean hasCaller(JavaMethod method) {
+        return method.getRawParameterTypes().stream().anyMatch(type -> type.isEquivalentTo(Caller.class));
+    }
+
+    /** Follows the caller wherever it is handed on. */
+    private static boolean reachesTheGate(JavaMethod method) {
+        return method.getOwner().isEquivalentTo(AdmissionControl.class)
+                || method.getMethodCallsFromSelf().stream()
+                        .flatMap(call -> call.getTarget().resolveMember().stream())
+                        .anyMatch(next -> !next.equals(method) && hasCaller(next) && reachesTheGate(next));
+    }
 }

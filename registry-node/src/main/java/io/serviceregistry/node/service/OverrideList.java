@@ -63,9 +63,14 @@ public final class OverrideList {
 
     /**
      * How many instances are registered where a caller has just set an override, which holds at a revision; empty when this node does not
-     * hear of that in time.
+     * hear of that in time, or answers no reads any more.
      */
     public CompletableFuture<OptionalInt> registered(Caller caller, OverrideScope scope, long revision) {
+        try {
+            admission.admit(caller, Action.READ);
+        } catch (NotServingException e) {
+            return CompletableFuture.completedFuture(OptionalInt.empty()); // the override is set all the same
+        }
         OverrideScope checked = InstanceRules.scope(scope);
         Duration budget = caller.budget().compareTo(HEAR_WITHIN) < 0 ? caller.budget() : HEAR_WITHIN;
         return consistency

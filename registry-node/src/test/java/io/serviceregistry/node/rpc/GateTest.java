@@ -25,29 +25,29 @@ import org.junit.jupiter.api.Test;
 
 /** Every method of the public schema, and with it every route that is made of one, asks the gate who may do that. */
 class GateTest {
-    private static final Map<String, Action> ACTIONS = Map.ofEntries(
-            Map.entry("Register", Action.REGISTER),
-            Map.entry("Renew", Action.REGISTER),
-            Map.entry("KeepAlive", Action.REGISTER),
-            Map.entry("Update", Action.REGISTER),
-            Map.entry("Deregister", Action.REGISTER),
-            Map.entry("Discover", Action.READ),
-            Map.entry("GetInstance", Action.READ),
-            Map.entry("ListServices", Action.READ),
-            Map.entry("ListNamespaces", Action.READ),
-            Map.entry("ListChanges", Action.READ),
-            Map.entry("Watch", Action.WATCH),
-            Map.entry("Status", Action.LOOK),
-            Map.entry("ListMembers", Action.LOOK),
-            Map.entry("ListClusterEvents", Action.LOOK),
-            Map.entry("TransferLeadership", Action.MANAGE),
-            Map.entry("AddMember", Action.MANAGE),
-            Map.entry("RemoveMember", Action.MANAGE),
-            Map.entry("SetOverride", Action.OVERRULE),
-            Map.entry("ClearOverride", Action.OVERRULE),
-            Map.entry("ListOverrides", Action.READ),
-            Map.entry("ReleaseHold", Action.OVERRULE),
-            Map.entry("Backup", Action.BACK_UP));
+    private static final Map<String, List<Action>> ACTIONS = Map.ofEntries(
+            Map.entry("Register", List.of(Action.REGISTER)),
+            Map.entry("Renew", List.of(Action.REGISTER)),
+            Map.entry("KeepAlive", List.of(Action.REGISTER)),
+            Map.entry("Update", List.of(Action.REGISTER)),
+            Map.entry("Deregister", List.of(Action.REGISTER)),
+            Map.entry("Discover", List.of(Action.READ)),
+            Map.entry("GetInstance", List.of(Action.READ)),
+            Map.entry("ListServices", List.of(Action.READ)),
+            Map.entry("ListNamespaces", List.of(Action.READ)),
+            Map.entry("ListChanges", List.of(Action.READ)),
+            Map.entry("Watch", List.of(Action.WATCH)),
+            Map.entry("Status", List.of(Action.LOOK)),
+            Map.entry("ListMembers", List.of(Action.LOOK)),
+            Map.entry("ListClusterEvents", List.of(Action.LOOK)),
+            Map.entry("TransferLeadership", List.of(Action.MANAGE)),
+            Map.entry("AddMember", List.of(Action.MANAGE)),
+            Map.entry("RemoveMember", List.of(Action.MANAGE)),
+            Map.entry("SetOverride", List.of(Action.OVERRULE, Action.READ)), // it says how many it is about
+            Map.entry("ClearOverride", List.of(Action.OVERRULE)),
+            Map.entry("ListOverrides", List.of(Action.READ)),
+            Map.entry("ReleaseHold", List.of(Action.OVERRULE)),
+            Map.entry("Backup", List.of(Action.BACK_UP)));
 
     private TestedDoor door;
 
@@ -64,16 +64,16 @@ class GateTest {
     @Test
     void everyMethodAsksForWhatItsCallerWants() throws Exception {
         DirectCalls calls = new DirectCalls(door.services, 1 << 20);
-        Map<String, Action> asked = new TreeMap<>();
+        Map<String, List<Action>> asked = new TreeMap<>();
         for (MethodDescriptor method : methods()) {
             Message.Builder request = calls.request(method);
             TextFormat.merge(good(method), request);
             door.asked.clear();
             calls.open("10.0.0.9", method, request.build(), new Deaf());
-            assertThat(door.asked).as(method.getName()).hasSize(1);
-            Asked only = door.asked.element();
-            assertThat(only.caller().address()).isEqualTo("10.0.0.9");
-            asked.put(method.getName(), only.action());
+            assertThat(door.asked)
+                    .as(method.getName())
+                    .allMatch(each -> each.caller().address().equals("10.0.0.9"));
+            asked.put(method.getName(), door.asked.stream().map(Asked::action).toList());
         }
         assertThat(asked).isEqualTo(new TreeMap<>(ACTIONS));
     }
@@ -97,7 +97,8 @@ class GateTest {
         String request = method.getInputType().getName();
         return request.equals("RenewRequest") || request.equals("KeepAliveRequest")
                 ? "lease_ids: 1"
-                : Objects.requireNonNull(WrongRequests.GOOD.get(request), request);
+                : Objects.requireNonNull(WrongRequests.GOOD.get(request), request)
+                        .replace("client_id: 'c'", "client_id: '" + request + "'"); // none is to repeat another
     }
 
     /** Takes every answer for as good as any other. */
