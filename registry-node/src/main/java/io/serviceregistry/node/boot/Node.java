@@ -172,7 +172,7 @@ public final class Node {
         ReadConsistency reads =
                 new ReadConsistency(parts.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
         meters.bindReads(reads, replica.barrier());
-        this.gate = new AdmissionControl(self);
+        this.gate = parts.gate(self);
         this.answers = new AnswerRoom(Runtime.getRuntime().maxMemory() / SHARE_OF_ANSWERS, clock);
         ClusterControl control =
                 new ClusterChanges(roster, raft.consensus(), raft, peers, membership, dialler, book, views);

@@ -7,6 +7,8 @@ import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.replication.ReadBarrier;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.Views;
+import io.serviceregistry.node.service.AdmissionControl;
+import io.serviceregistry.node.service.Readiness;
 import java.io.IOException;
 
 /**
@@ -24,6 +26,11 @@ interface NodeParts {
     /** The highest feature level that the node understands. */
     default int supportedLevel() {
         return FeatureLevel.NEWEST;
+    }
+
+    /** What every use case asks. */
+    default AdmissionControl gate(Readiness readiness) {
+        return new AdmissionControl(readiness);
     }
 
     /** What the write path proposes to. */

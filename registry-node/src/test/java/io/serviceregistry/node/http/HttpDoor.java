@@ -7,7 +7,6 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.replication.ConsensusView.Role;
-import io.serviceregistry.node.service.Action;
 import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.service.Discovery;
 import io.serviceregistry.node.service.NodeStatus;
@@ -31,10 +30,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
@@ -52,10 +49,8 @@ public final class HttpDoor implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
     private final ObjectMapper json = new ObjectMapper();
     private final HttpServer server;
-    /** What the gate was asked for, in which order. */
-    public final Queue<Action> asked = new ConcurrentLinkedQueue<>();
 
-    private final AdmissionControl admission = new AdmissionControl(readiness, (caller, action) -> asked.add(action));
+    private final AdmissionControl admission = new AdmissionControl(readiness);
 
     private HttpDoor(Function<HttpDoor, HttpRoutes> routes) throws Exception {
         barrier.complete(log.views().current());
@@ -113,11 +108,6 @@ public final class HttpDoor implements AutoCloseable {
                 StateAgreement.NONE,
                 1,
                 2);
-    }
-
-    /** Every route, as {@code GET /a/{b}}. */
-    public List<String> routes() {
-        return server.routes();
     }
 
     public int port() {
