@@ -18,6 +18,8 @@ import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.replica.PlantedReplica;
+import io.serviceregistry.node.replica.ReplicaState;
 import io.serviceregistry.node.replication.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
@@ -121,6 +123,12 @@ enum SimBug implements SimParts {
             InstanceSpec spec = register.spec();
             InstanceSpec transientSpec = spec.toBuilder().removeAfterMillis(0).build();
             return as(logged, new RegisterInstance(transientSpec, register.condition(), register.previousLeaseId()));
+        }
+    },
+    NEW_LEASES_NOT_INDEXED("new leases do not reach the expiry index", "EventualExpiry") {
+        @Override
+        public void made(ReplicaState state) {
+            PlantedReplica.hideChangesFromTheExpirer(state);
         }
     },
     EXPIRIES_LOST("what the leader decides to expire does not reach the log", "EventualExpiry") {

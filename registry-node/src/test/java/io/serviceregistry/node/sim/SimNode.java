@@ -94,6 +94,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         ReplicaState state =
                 new ReplicaState(settings, threads, found -> cluster.witness().judged(this, found));
         made = state;
+        parts.made(state);
         Replica whole = new Replica(
                 settings, state, parts.replicator(this), raft, parts.peers(cluster.network(), this), this, threads);
         replica = whole;

@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.replica.ReplicaState;
 import io.serviceregistry.node.replication.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.Replicator;
 import java.util.List;
@@ -23,6 +24,9 @@ interface SimParts {
     default StateImage restored(StateImage kept) {
         return kept;
     }
+
+    /** A node has made the parts that hear of its log. */
+    default void made(ReplicaState state) {}
 
     /** What a node proposes to. */
     default Replicator replicator(SimNode node) {
