@@ -80,6 +80,32 @@ class StormSimulation {
         });
     }
 
+    @Test
+    void theOnlyServiceIsHeldUntilAsManyAreAliveAsHalfOfWhatThereWas() {
+        Seeds.check(StormSimulation.class, SEEDS, seed -> {
+            Town town = new Town(seed);
+            int had = 6 + town.random.nextInt(20);
+            for (int i = 0; i < had; i++) {
+                town.add(0, "old-" + i, "zone-" + i % Town.ZONES);
+            }
+            town.live(LONGEST_TTL);
+            town.holders.clear();
+            town.live(LONGEST_TTL);
+
+            for (int alive = 0; 2 * alive < had; alive++) {
+                assertThat(town.image().holds())
+                        .as("%s alive of %s", alive, had)
+                        .hasSize(1);
+                town.add(0, "new-" + alive, "zone-0");
+                town.live(town.random.nextLong(2_000));
+            }
+
+            assertThat(town.image().holds()).isEmpty();
+            town.live(REMOVE_AFTER_MILLIS + SLACK_MILLIS);
+            assertThat(town.image().instances()).isEqualTo(town.holders.size());
+        });
+    }
+
     /** Somebody who renews, as long as he lives, every third of his TTL. */
     private static final class Holder {
         private final int service;
