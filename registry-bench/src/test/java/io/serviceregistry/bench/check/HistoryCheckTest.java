@@ -96,6 +96,23 @@ class HistoryCheckTest {
         assertThat(found).as("found of %s", made).isEqualTo(made);
     }
 
+    @Test
+    void twoWritesAtOnePlaceOfTheLogAreFoundWithoutTheLog() throws IOException {
+        List<Op> writes = SimulatedRun.of(1, OPERATIONS).operations().stream()
+                .filter(op -> op.isGranted() && op.kind() == Op.Kind.REGISTER)
+                .toList();
+        Op first = writes.get(0);
+        Op inItsPlace = Op.of(writes.get(1).record().toBuilder()
+                .setLogIndex(first.record().getLogIndex())
+                .setCommandIndex(first.record().getCommandIndex())
+                .build());
+
+        assertThat(WitnessChecker.contradictions(writes)).isEmpty();
+        assertThat(WitnessChecker.contradictions(List.of(first, inItsPlace)))
+                .extracting(Violation::promise)
+                .containsExactly("AckedMeansDurable");
+    }
+
     /** Without logs, from calls, returns and results alone. */
     @Test
     void theSearchForAnOrderFindsItsShareByItself() throws IOException {
