@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -67,9 +68,16 @@ final class Chromium implements AutoCloseable {
         return all;
     }
 
-    /** For people to look at. */
+    /** For people to look at: narrow and wide, dark and light. The page is left wide and light. */
     static void picture(Page page, String name) {
-        page.screenshot(new ScreenshotOptions().setPath(SCREENSHOTS.resolve(name + ".png")));
+        for (int width : List.of(390, page.viewportSize().width)) {
+            page.setViewportSize(width, page.viewportSize().height);
+            for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
+                page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+                String file = (name + '-' + width + '-' + scheme + ".png").toLowerCase(Locale.ROOT);
+                page.screenshot(new ScreenshotOptions().setPath(SCREENSHOTS.resolve(file)));
+            }
+        }
     }
 
     void closePages() {

@@ -548,11 +548,6 @@ class PagesInABrowser {
         follow(page, "Services");
         assertThat(row(page, "search")).containsText("LAPSED");
         Chromium.picture(page, "services");
-        page.setViewportSize(390, 844);
-        Chromium.picture(page, "services-narrow");
-        Page dark = chromium.open(ColorScheme.DARK, 1400, nodes.http("n2") + "/ui/#/services");
-        assertThat(row(dark, "search")).containsText("LAPSED");
-        Chromium.picture(dark, "services-dark");
     }
 
     @Test
