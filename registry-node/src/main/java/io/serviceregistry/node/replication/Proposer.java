@@ -56,6 +56,7 @@ final class Proposer {
     private long beganAtNanos;
     private long dutiesAtNanos;
     private long proposedAtNanos;
+    private long nudgedAtNanos;
 
     Proposer(
             Replicator replicator,
@@ -91,6 +92,7 @@ final class Proposer {
         StateImage image = view.image();
         long timeMillis = clock.read(image.timeMillis(), nowNanos);
         if (inFlight.get() >= config.maxInFlight()) {
+            nudge(nowNanos);
             return false;
         }
         if (!consensus.isTrusted()) {
@@ -125,6 +127,19 @@ final class Proposer {
         return true;
     }
 
+    /**
+     * When a connection breaks with the acknowledgements of all entries in flight, the log sends none of them again: it learns what a
+     * follower holds from the answer to a later entry alone. So a later one goes out, which says nothing and moves no time. It takes no
+     * room, or a slow disk would leave none for writes; the log refuses what is too many for it.
+     */
+    private void nudge(long nowNanos) {
+        if (nowNanos - proposedAtNanos >= IDLE_ENTRY_NANOS && nowNanos - nudgedAtNanos >= IDLE_ENTRY_NANOS) {
+            nudgedAtNanos = nowNanos;
+            entries.increment();
+            var unused = replicator.propose(new Entry(term, NO_TIME, List.of()));
+        }
+    }
+
     /** This node does not lead any more, as far as it knows. */
     void endTerm() {
         if (leads) {
@@ -140,6 +155,7 @@ final class Proposer {
         inFlight = new AtomicInteger();
         // A monotonic clock may show any number, so «never» is told by flags or set here.
         proposedAtNanos = nowNanos;
+        nudgedAtNanos = nowNanos;
         dutiesAtNanos = nowNanos - config.tick().toNanos();
         clock.start(views.current().image().timeMillis(), nowNanos);
         duties.forEach(duty -> duty.beginTerm(newTerm, views::current));

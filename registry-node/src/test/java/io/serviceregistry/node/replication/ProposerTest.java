@@ -267,6 +267,24 @@ class ProposerTest {
         assertThat(log.inFlight()).isEqualTo(4);
     }
 
+    @Test
+    void whileNothingIsAnsweredAnEmptyEntryASecondAsksAgainAndTakesNoRoom() {
+        lead();
+        fillUp();
+        offered(Lane.RENEWAL, new Barrier());
+        for (int i = 0; i < 50; i++) {
+            clock.advance(Duration.ofMillis(100));
+            turn();
+        }
+        assertThat(log.inFlight()).isEqualTo(4 + 5);
+        assertThat(lastEntry()).isEqualTo(new Entry(1, 0, List.of()));
+
+        log.commit();
+
+        assertThat(turn()).isTrue();
+        assertThat(log.lastCommands()).containsExactly(new Barrier());
+    }
+
     @Nested
     class WithAStateThatCountsAsWrong {
         @Test
