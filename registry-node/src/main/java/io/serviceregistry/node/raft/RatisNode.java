@@ -114,6 +114,7 @@ public final class RatisNode implements Electorate {
         this.names = new MemberNames(surroundings.movedTo());
         Parameters parameters = NodeRpc.parameters(names, surroundings.clock());
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
+            builder.intercept(new UnforcedEntries(() -> division().getRaftLog()));
             interceptors.forEach(builder::intercept);
             return builder;
         });

@@ -24,8 +24,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  * <p><b>Why it is enough.</b> A write is lost only if some node acknowledged its entry in term T and helped to elect a leader of a
  * later term by a log without it. One lock stands around each message that carries entries, each vote, each order to start an
  * election and each chunk of a snapshot: from the check of the term to the place in the log in memory, where whoever compares logs
- * finds the entry. (That it is not on the disk yet does no harm: it is acknowledged only when it is.) Every vote that this node
- * gives takes part in that lock:
+ * finds the entry. (That it is not on the disk yet does no harm: it is acknowledged only when it is: {@link UnforcedEntries}.)
+ * Every vote that this node gives takes part in that lock:
  *
  * <ul>
  *   <li><b>For another</b>: the vote is such a message. It raises the term and compares the logs within the lock. Entries that had

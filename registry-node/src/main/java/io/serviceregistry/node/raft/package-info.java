@@ -15,6 +15,10 @@
  *       <td>AppendWhileVotingClusterTest, CandidateClusterTest, TermOrderGuardSoakClusterTest</td><td>-</td></tr>
  *   <tr><td>After a snapshot a follower can be elected by members that it has replaced: its configuration follows later, without the
  *       lock</td><td>the same</td><td>ElectionAfterSnapshotClusterTest</td><td>-</td></tr>
+ *   <tr><td>Entries that come a second time, or replace others, are acknowledged before they are on the disk</td><td>{@link UnforcedEntries}</td>
+ *       <td>UnforcedEntriesClusterTest</td><td>-</td></tr>
+ *   <tr><td>An entry whose acknowledgement was lost is committed only with a later entry</td><td>{@code replication.Proposer}</td>
+ *       <td>LostAnswersClusterTest</td><td>-</td></tr>
  *   <tr><td>A follower that got a chunk of a snapshot out of its place never stands again</td><td>{@link ChunkOrder}</td>
  *       <td>ElectionAfterSnapshotClusterTest</td><td>since RATIS-2148 and RATIS-2183</td></tr>
  *   <tr><td>A candidate that was ordered to stand asks for votes again and again without a pre-vote</td><td>{@link ElectionRounds}</td>

@@ -6,8 +6,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
@@ -96,13 +99,24 @@ final class PlayedMembers extends RaftServerProtocolServiceImplBase implements A
     }
 
     /** The leader sends chunks of a snapshot, without waiting for an answer in between or at the end. */
-    void install(InstallSnapshotRequestProto.Builder... chunks) {
+    CompletableFuture<InstallSnapshotReplyProto> install(InstallSnapshotRequestProto.Builder... chunks) {
+        CompletableFuture<InstallSnapshotReplyProto> answer = new CompletableFuture<>();
         StreamObserver<InstallSnapshotRequestProto> call =
-                RaftServerProtocolServiceGrpc.newStub(channel).installSnapshot(new Deaf());
+                RaftServerProtocolServiceGrpc.newStub(channel).installSnapshot(new FirstAnswer<>(answer));
         for (InstallSnapshotRequestProto.Builder chunk : chunks) {
             call.onNext(chunk.setServerRequest(request()).build());
         }
         call.onCompleted();
+        return answer;
+    }
+
+    /** The leader sends entries on a stream of their own, as after a broken connection. */
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto.Builder entries) {
+        CompletableFuture<AppendEntriesReplyProto> answer = new CompletableFuture<>();
+        RaftServerProtocolServiceGrpc.newStub(channel)
+                .appendEntries(new FirstAnswer<>(answer))
+                .onNext(entries.setServerRequest(request()).build());
+        return answer;
     }
 
     private RaftRpcRequestProto request() {
@@ -122,12 +136,16 @@ final class PlayedMembers extends RaftServerProtocolServiceImplBase implements A
         }
     }
 
-    private static final class Deaf implements StreamObserver<InstallSnapshotReplyProto> {
+    private record FirstAnswer<A>(CompletableFuture<A> answer) implements StreamObserver<A> {
         @Override
-        public void onNext(InstallSnapshotReplyProto answer) {}
+        public void onNext(A reply) {
+            answer.complete(reply);
+        }
 
         @Override
-        public void onError(Throwable failure) {}
+        public void onError(Throwable failure) {
+            answer.completeExceptionally(failure);
+        }
 
         @Override
         public void onCompleted() {}

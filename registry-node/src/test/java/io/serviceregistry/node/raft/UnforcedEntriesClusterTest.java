@@ -1,0 +1,147 @@
+package io.serviceregistry.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
+/** AckedMeansDurable when a leader repeats or replaces entries while the follower's disk is busy. The leader is played. */
+class UnforcedEntriesClusterTest {
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration NEVER = Duration.ofHours(1);
+    private static final long NOTHING = RaftLog.INVALID_LOG_INDEX;
+
+    private final TermOrderGuard order = new TermOrderGuard();
+    private final Pause disk = new Pause();
+    private final Pause diskAgain = new Pause();
+    private final LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
+
+    /** The writer of the log says so right before it forces the file. */
+    private final TurboFilter beforeForce = new TurboFilter() {
+        @Override
+        public FilterReply decide(
+                Marker marker, Logger logger, Level level, String format, Object[] values, Throwable cause) {
+            if ("{}: flush {}".equals(format)) {
+                diskAgain.here();
+                disk.here();
+            }
+            return FilterReply.NEUTRAL;
+        }
+    };
+
+    private PlayedMembers leader;
+    private RaftMember follower;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        RaftMembers group = new RaftMembers(directory, 3);
+        leader = new PlayedMembers(group, "n1");
+        follower = new RaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), List.of(order));
+        logs.addTurboFilter(beforeForce);
+        assertAcknowledges(send(1, 0), 0);
+        assertAcknowledges(send(1, 1), 1);
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        disk.resume();
+        diskAgain.resume();
+        logs.getTurboFilterList().remove(beforeForce);
+        leader.close();
+        follower.close();
+    }
+
+    @Test
+    void anEntryCountsWhenItIsOnTheDiskHoweverOftenItComes() {
+        CompletableFuture<Long> first = sendToABusyDisk();
+
+        assertAcknowledges(send(1, 2), NOTHING);
+
+        disk.resume();
+        assertAcknowledges(first, 2);
+        assertAcknowledges(send(1, 2), 2);
+    }
+
+    @Test
+    void whatTheDiskHoldsOfAFormerLeaderDoesNotCountForTheEntryInItsPlace() {
+        var unused = sendToABusyDisk();
+        CompletableFuture<Long> first = sendIntoTheLog(2, 1);
+
+        assertAcknowledges(send(2, 1), NOTHING);
+
+        disk.resume();
+        assertAcknowledges(first, 1);
+        assertAcknowledges(send(2, 1), 1);
+    }
+
+    @Test
+    void anEntryThatReplacesAnotherCountsWhenItIsForced() {
+        var unused = sendToABusyDisk();
+        CompletableFuture<Long> first = sendIntoTheLog(2, 1);
+        CompletableFuture<Long> second = sendIntoTheLog(2, 2);
+        diskAgain.arm();
+        disk.resume();
+
+        assertAcknowledges(first, NOTHING);
+
+        diskAgain.resume();
+        assertAcknowledges(second, 2);
+    }
+
+    private CompletableFuture<Long> sendIntoTheLog(long term, long index) {
+        CompletableFuture<Long> answer = send(term, index);
+        await().atMost(LONG)
+                .untilAsserted(
+                        () -> assertThat(follower.node().division().getRaftLog().getLastEntryTermIndex())
+                                .isEqualTo(TermIndex.valueOf(term, index)));
+        order.inOrder(() -> {}); // the writer has been given it, too
+        return answer;
+    }
+
+    private CompletableFuture<Long> sendToABusyDisk() {
+        disk.arm();
+        CompletableFuture<Long> answer = send(1, 2);
+        await().atMost(LONG).untilAsserted(() -> assertThat(disk.isReached()).isTrue());
+        return answer;
+    }
+
+    /** One entry. The first of all is of the first term, and none is ever committed. */
+    private CompletableFuture<Long> send(long term, long index) {
+        AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
+                .setLeaderTerm(term)
+                .setLeaderCommit(NOTHING)
+                .addEntries(LogEntryProto.newBuilder()
+                        .setTerm(term)
+                        .setIndex(index)
+                        .setMetadataEntry(MetadataProto.getDefaultInstance()));
+        if (index > 0) {
+            request.setPreviousLog(
+                    TermIndex.valueOf(index == 1 ? 1 : term, index - 1).toProto());
+        }
+        return leader.append(request).thenApply(AppendEntriesReplyProto::getMatchIndex);
+    }
+
+    private static void assertAcknowledges(CompletableFuture<Long> answer, long index) {
+        assertThat(answer).succeedsWithin(LONG).isEqualTo(index);
+    }
+}
