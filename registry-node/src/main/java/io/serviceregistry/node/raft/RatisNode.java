@@ -115,6 +115,7 @@ public final class RatisNode implements Electorate {
         Parameters parameters = NodeRpc.parameters(names, surroundings.clock());
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             builder.intercept(new UnforcedEntries(() -> division().getRaftLog()));
+            builder.intercept(new LateChunks(() -> division().getInfo().getCurrentTerm()));
             interceptors.forEach(builder::intercept);
             return builder;
         });

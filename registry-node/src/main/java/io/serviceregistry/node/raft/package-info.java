@@ -19,6 +19,8 @@
  *       <td>UnforcedEntriesClusterTest</td><td>-</td></tr>
  *   <tr><td>An entry whose acknowledgement was lost is committed only with a later entry</td><td>{@code replication.Proposer}</td>
  *       <td>LostAnswersClusterTest</td><td>-</td></tr>
+ *   <tr><td>A late chunk of a snapshot brings former members back</td><td>{@link LateChunks}</td>
+ *       <td>LateChunksClusterTest</td><td>-</td></tr>
  *   <tr><td>A follower that got a chunk of a snapshot out of its place never stands again</td><td>{@link ChunkOrder}</td>
  *       <td>ElectionAfterSnapshotClusterTest</td><td>since RATIS-2148 and RATIS-2183</td></tr>
  *   <tr><td>A candidate that was ordered to stand asks for votes again and again without a pre-vote</td><td>{@link ElectionRounds}</td>

@@ -1,0 +1,98 @@
+package io.serviceregistry.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster has grown to three members, and a chunk from before reaches n1. Its leader is played. */
+class LateChunksClusterTest {
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration NEVER = Duration.ofHours(1);
+    private static final long TERM = 7;
+
+    private RaftMembers group;
+    private PlayedMembers leader;
+    private RaftMember follower;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        group = new RaftMembers(directory, 3);
+        leader = new PlayedMembers(group, "n1");
+        follower = new RaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), RatisNode.guards("n1"));
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        leader.close();
+        follower.close();
+    }
+
+    @Test
+    void aDeposedLeaderChangesNoMembers() {
+        append(List.of());
+
+        install(TERM - 1, members(1, 0));
+
+        assertThat(follower.node().members()).hasSize(3);
+    }
+
+    @Test
+    void aChunkDoesNotTakeBackWhatEntriesOfItsLeaderHaveSaidSince() {
+        append(List.of(members(2, 0), members(3, 1)));
+
+        install(TERM, members(2, 0));
+
+        assertThat(follower.node().members()).hasSize(3);
+    }
+
+    @Test
+    void aLaterLeaderSaysWhoTheMembersAre() {
+        append(List.of(members(2, 0), members(3, 1)));
+
+        install(TERM + 1, members(2, 0));
+
+        assertThat(follower.node().members()).hasSize(2);
+    }
+
+    private void append(List<LogEntryProto> entries) {
+        assertThat(leader.append(AppendEntriesRequestProto.newBuilder()
+                        .setLeaderTerm(TERM)
+                        .setLeaderCommit(-1)
+                        .addAllEntries(entries)))
+                .succeedsWithin(LONG);
+    }
+
+    private void install(long term, LogEntryProto members) {
+        assertThat(leader.install(InstallSnapshotRequestProto.newBuilder()
+                        .setLeaderTerm(term)
+                        .setLastRaftConfigurationLogEntryProto(members)
+                        .setSnapshotChunk(SnapshotChunkProto.newBuilder()
+                                .setRequestId("install")
+                                .setTermIndex(TermIndex.valueOf(term, 50).toProto())
+                                .addFileChunks(FileChunkProto.newBuilder().setFilename("sm/part")))))
+                .succeedsWithin(LONG);
+    }
+
+    private LogEntryProto members(int count, long index) {
+        RaftConfigurationProto.Builder members = RaftConfigurationProto.newBuilder();
+        RaftPeers.of(group.all().subList(0, count)).forEach(peer -> members.addPeers(peer.getRaftPeerProto()));
+        return LogEntryProto.newBuilder()
+                .setTerm(TERM)
+                .setIndex(index)
+                .setConfigurationEntry(members)
+                .build();
+    }
+}
