@@ -77,7 +77,7 @@ final class MembersText {
         for (String item : text.split(";", -1)) {
             int equals = item.indexOf('=');
             String[] addresses = item.substring(equals + 1).split(",", -1);
-            if (equals < 0 || addresses.length < 3 || addresses.length > 4) {
+            if (equals < 0 || addresses.length < 3 || addresses.length > Port.values().length) {
                 throw new ConfigException(ConfigKeys.MEMBERS, text, VARIABLE_RULE);
             }
             String key = ConfigKeys.MEMBERS + "[" + members.size() + "]";

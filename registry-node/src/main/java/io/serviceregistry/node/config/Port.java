@@ -23,6 +23,6 @@ public enum Port {
 
     /** Whether each node has it. */
     public boolean isRequired() {
-        return this != HTTP;
+        return this == GRPC || this == PEER || this == RAFT;
     }
 }
