@@ -114,6 +114,22 @@ limits:
   # The most calls and streams that one connection may have open.
   max-calls-per-connection: 1000     # 1..1000000
 
+# TLS on all ports: docs/security.md. The files are PEM.
+tls:
+  # "accept" and "prefer" take plaintext too: steps for a cluster that serves.
+  mode: "off"                   # off, accept, prefer or required
+  # The node's certificate, with the one URI spiffe://CLUSTER/node/NODE, and its chain.
+  cert: ""
+  key: ""
+  # The roots that vouch for certificates.
+  ca: ""
+  # The roots that vouch for nodes, if they are others.
+  nodes-ca: ""
+  # How often the files are read. Wrong ones are not taken.
+  reload-every: 10s             # 100ms..1h
+  # When connections of gRPC and Raft are made anew, and certificates shown again.
+  connection-age: 1h            # 5s..24h
+
 # How long each step of stopping may take, one after the other.
 stop:
   # For the calls under way to end.

@@ -206,6 +206,12 @@
           <artifactId>kubernetes-model-policy</artifactId>
           <scope>test</scope>
         </dependency>
+        <!-- Makes certificates, also those that no authority should make. -->
+        <dependency>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-pkitesting</artifactId>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>org.awaitility</groupId>
           <artifactId>awaitility</artifactId>

@@ -754,6 +754,22 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
+  - name: a certificate comes to its end
+    interval: 1m
+    input_series:
+      - series: 'registry_certificate_expires_seconds{job="registry", instance="n1"}'
+        values: '1209900-60x10'
+      - series: 'registry_certificate_expires_seconds{job="registry", instance="n2"}'
+        values: 'NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN'
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="RegistryCertificateExpires"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RegistryCertificateExpires"})
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{instance="n1"}', value: 1 }
+
   - name: an upgrade is left half done
     interval: 15s
     input_series:

@@ -81,6 +81,13 @@ groups:
           summary: The disk of {{ $labels.instance }} is slow
           description: See "A disk is slow or fails" in docs/runbooks.md.
 
+      - alert: RegistryCertificateExpires
+        expr: registry_certificate_expires_seconds < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of {{ $labels.instance }} ends within 14 days
+          description: See "Renew" in docs/security.md.
+
       - alert: RegistryStateDiverged
         expr: registry_agreement_diverged == 1
         labels: { severity: critical }

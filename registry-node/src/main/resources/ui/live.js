@@ -2,7 +2,7 @@
 import {HOME, Problem, host, open, problemOf} from './api.js';
 import {Catalog} from './catalog.js';
 import {events} from './events.js';
-import {changed, hearTime, state} from './state.js';
+import {baseOf, changed, hearTime, state} from './state.js';
 
 /** A node says something every five seconds at least. */
 const SILENCE_MILLIS = 12_000;
@@ -34,7 +34,7 @@ async function seen() {
 export function bases() {
   const members = (state.members?.members ?? [])
     .filter(member => member.http_address !== '')
-    .map(member => new URL(`http://${member.http_address}`).origin);
+    .map(member => new URL(baseOf(member)).origin);
   return members.includes(HOME) ? [HOME, ...members.filter(base => base !== HOME)] : [HOME];
 }
 
@@ -249,6 +249,6 @@ class Reader {
 }
 
 function nodeAt(base) {
-  const member = state.members?.members.find(each => `http://${each.http_address}` === base);
+  const member = state.members?.members.find(each => baseOf(each) === base);
   return member?.node_id ?? host(base);
 }

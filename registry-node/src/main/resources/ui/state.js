@@ -81,3 +81,10 @@ export function registryNow() {
   const {millis, at, runs} = state.clock;
   return runs ? millis + Math.min(performance.now() - at, 15_000) : millis;
 }
+
+/** Where a member's pages are. This page may have come through a proxy, so its own scheme counts only where nodes take both. */
+export function baseOf(member) {
+  const modes = (state.members?.members ?? []).filter(each => each.status).map(each => each.status.tls?.mode ?? 'TLS_MODE_OFF');
+  const secure = location.protocol === 'https:' ? modes.some(mode => mode !== 'TLS_MODE_OFF') : modes.every(mode => mode === 'TLS_MODE_REQUIRED');
+  return `${secure ? 'https' : 'http'}://${member.http_address}`;
+}

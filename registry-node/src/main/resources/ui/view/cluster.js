@@ -2,7 +2,7 @@
 import {HOME} from '../api.js';
 import {duration, number, plural} from '../format.js';
 import {to} from '../route.js';
-import {state} from '../state.js';
+import {baseOf, state} from '../state.js';
 import {el} from '../tags.js';
 import {missing} from '../verdict.js';
 import {askRelease} from './dialog.js';
@@ -112,7 +112,7 @@ function nodes(members) {
 
 function row(member, commit, canServe) {
   const {status} = member;
-  const base = member.http_address === '' ? null : `http://${member.http_address}`;
+  const base = member.http_address === '' ? null : baseOf(member);
   const node = el.th({scope: 'row'},
       base === null || base === HOME ? el.span(null, member.node_id) : el.a({href: `${base}/ui/`, rel: 'noreferrer', title: 'this page on that node'}, member.node_id),
       base === HOME ? badge('this page', 'accent', 'this page came from here; changes are made here') : null,

@@ -3,7 +3,7 @@
 import {HOME, Problem, change, host, overridePath, servicePath} from '../api.js';
 import {plural, status} from '../format.js';
 import {toWith} from '../route.js';
-import {changed, state} from '../state.js';
+import {baseOf, changed, state} from '../state.js';
 import {el} from '../tags.js';
 
 const STATUSES = {
@@ -149,7 +149,7 @@ export function dialogView() {
 
 /** What keeps the node that this page came from from writing, as far as the members have told. */
 function cannotWrite(dialog) {
-  const home = state.members?.members.find(each => `http://${each.http_address}` === HOME);
+  const home = state.members?.members.find(each => baseOf(each) === HOME);
   const isAway = home ? !home.status : state.live.alone;
   const why = isAway ? 'does not answer' : home?.status && !home.status.ready ? `cannot write now: ${home.status.not_ready_reason}` : '';
   return why === '' ? null : el.p({class: 'notice bad', role: 'alert'},
@@ -158,14 +158,14 @@ function cannotWrite(dialog) {
 
 /** The same dialog on a node that can write. */
 function elsewhere({kind, values}) {
-  const other = (state.members?.members ?? []).find(each => each.status?.ready && each.http_address !== '' && `http://${each.http_address}` !== HOME);
+  const other = (state.members?.members ?? []).find(each => each.status?.ready && each.http_address !== '' && baseOf(each) !== HOME);
   if (!other) {
     return ' No other node can write either.';
   }
   const {page, namespace, service, instanceId} = state.route;
   const here = toWith({dialog: kind, ...values}, ...[page, namespace, service, instanceId].filter(Boolean).map(each =>
       (['service', 'instance'].includes(each) && each === page ? 'services' : each)));
-  return [' ', el.a({href: `http://${other.http_address}/ui/${here}`, rel: 'noreferrer'}, `Go on with this on ${other.node_id}`), '.'];
+  return [' ', el.a({href: `${baseOf(other)}/ui/${here}`, rel: 'noreferrer'}, `Go on with this on ${other.node_id}`), '.'];
 }
 
 /** Makes what is on the screen follow the state. */

@@ -1,7 +1,7 @@
 // What several pages are made of.
 import {duration, reason, status} from '../format.js';
 import {to} from '../route.js';
-import {ROWS, changed, registryNow, state} from '../state.js';
+import {ROWS, baseOf, changed, registryNow, state} from '../state.js';
 import {el} from '../tags.js';
 
 /** A sign beside the name, so that colour is never all that tells. */
@@ -171,7 +171,7 @@ export function empty(...children) {
 
 /** How to fill an empty registry, for this very node. */
 export function howToRegister() {
-  const home = state.members?.members.find(each => `http://${each.http_address}` === location.origin);
+  const home = state.members?.members.find(each => baseOf(each) === location.origin);
   return el.div({class: 'how'},
       el.p(null, 'Register an instance with ', el.b(null, 'curl'), ':'),
       el.pre(null, `curl ${location.origin}/register -d '{"service":"orders","address":"http://10.0.0.7:8080"}'`),

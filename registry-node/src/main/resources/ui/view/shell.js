@@ -3,7 +3,7 @@ import {host} from '../api.js';
 import {OLD_MILLIS, canMove} from '../live.js';
 import {duration, number, time} from '../format.js';
 import {to} from '../route.js';
-import {changed, state} from '../state.js';
+import {baseOf, changed, state} from '../state.js';
 import {el} from '../tags.js';
 import {alarm} from '../verdict.js';
 import {clusterPage} from './cluster.js';
@@ -97,7 +97,7 @@ function warnings() {
 
 function otherName() {
   const links = state.members.members.filter(each => each.http_address !== '').map(each =>
-      el.a({href: `http://${each.http_address}/ui/${location.hash}`, rel: 'noreferrer'}, each.http_address));
+      el.a({href: `${baseOf(each)}/ui/${location.hash}`, rel: 'noreferrer'}, each.http_address));
   return el.p({class: 'notice quiet'},
       `This page was opened at ${location.host}, which is none of the members’ HTTP addresses. `,
       'It follows this node alone: when this node goes, it cannot go on with another. ',

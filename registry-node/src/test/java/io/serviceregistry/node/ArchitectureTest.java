@@ -128,6 +128,8 @@ class ArchitectureTest {
     static final ArchRule grpcStaysInItsDoors = noClasses()
             .that()
             .resideOutsideOfPackages(NODE + "rpc..", NODE + "peer..", NODE + "boot..")
+            .and()
+            .haveNameNotMatching(NODE + "door.GrpcTls(\\$.*)?") // the one way of both servers to take TLS
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.grpc..")

@@ -20,6 +20,7 @@ import io.serviceregistry.node.peer.PeerServer;
 import io.serviceregistry.node.service.NodeStatus;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
+import io.serviceregistry.node.tls.Tls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -47,14 +48,16 @@ final class Lobby {
     private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
 
     private final NodeConfig config;
+    private final Tls tls;
     private final Membership membership;
     private final int supportedLevel;
     private final Clock clock = new SystemClock();
     private final long enteredAtNanos = clock.monotonicNanos();
     private volatile String reason = "";
 
-    Lobby(NodeConfig config, Membership membership, int supportedLevel) {
+    Lobby(NodeConfig config, Tls tls, Membership membership, int supportedLevel) {
         this.config = config;
+        this.tls = tls;
         this.membership = membership;
         this.supportedLevel = supportedLevel;
     }
@@ -67,8 +70,8 @@ final class Lobby {
         BindableService introductions = new MembershipGrpcService(
                 config.cluster().id(), membership, List::of, told -> List.of(), supportedLevel);
         List<Door> doors = Stream.concat(
-                        Stream.of(new PeerServer(Listener.forPeers(config), List.of(introductions))),
-                        Listener.forHttp(config).stream()
+                        Stream.of(new PeerServer(Listener.forPeers(config, tls), List.of(introductions))),
+                        Listener.forHttp(config, tls).stream()
                                 .map(listener -> new HttpServer(
                                         listener,
                                         List.of(new ProbeRoutes(this::status)),
@@ -81,6 +84,7 @@ final class Lobby {
             }
             while (membership.phase() == Phase.NEW && !decided(ask(others))) {
                 membership.awaitPart(ASK_EVERY_MILLIS);
+                tls.reload(); // it may wait for longer than a certificate lasts, or for the very root that it lacks
             }
         } finally {
             for (Door door : doors) {
@@ -123,7 +127,7 @@ final class Lobby {
         config.cluster().members().stream()
                 .filter(member -> !member.id().equals(config.node().id()))
                 .forEach(member -> addresses.put(member.id(), member.peer()));
-        return new MembershipGrpcClient(config.cluster().id(), config.node().id(), addresses, clock);
+        return new MembershipGrpcClient(config.cluster().id(), config.node().id(), addresses, tls, clock);
     }
 
     /** Those who answer in time. */
@@ -145,6 +149,7 @@ final class Lobby {
                 config.node().id(),
                 Version.CURRENT,
                 reason,
-                TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - enteredAtNanos));
+                TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - enteredAtNanos),
+                tls.status());
     }
 }

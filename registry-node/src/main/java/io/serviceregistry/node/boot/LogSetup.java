@@ -21,12 +21,16 @@ final class LogSetup {
     /** The same for each request that is no message; what services throw here would be a fault of theirs, and is of other types. */
     private static final Logger LISTENERS = Logger.getLogger("io.grpc.internal.SerializingExecutor");
 
+    /** The same for each handshake that fails, of which the node says enough itself, and each caller who speaks no HTTP/2. */
+    private static final Logger STRANGERS = Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
+
     private LogSetup() {}
 
     static void apply(LogConfig config) {
         RATIS.setLevel(Level.WARNING);
         MALFORMED_CALLS.setLevel(Level.SEVERE);
         LEAVING_CALLERS.setLevel(Level.SEVERE);
+        STRANGERS.setLevel(Level.WARNING);
         LISTENERS.setFilter(event -> !(event.getThrown() instanceof StatusRuntimeException));
         System.setProperty("registry.log.level", config.level().name());
         String format = config.format().name().toLowerCase(Locale.ROOT);

@@ -59,6 +59,7 @@ import io.serviceregistry.node.service.UseCases;
 import io.serviceregistry.node.service.Watches;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
+import io.serviceregistry.node.tls.Tls;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -93,6 +94,7 @@ public final class Node {
     private static final Duration TO_CLOSE = Duration.ofMillis(500);
 
     private final NodeConfig config;
+    private final Tls tls;
     private final FaultHandler faults;
     private final DataDirectory directory;
     private final NodeThreads threads;
@@ -116,9 +118,15 @@ public final class Node {
     private volatile boolean proposing = true;
 
     private Node(
-            NodeConfig config, FaultHandler faults, DataDirectory directory, Membership membership, NodeParts parts)
+            NodeConfig config,
+            Tls tls,
+            FaultHandler faults,
+            DataDirectory directory,
+            Membership membership,
+            NodeParts parts)
             throws IOException {
         this.config = config;
+        this.tls = tls;
         this.faults = faults;
         this.directory = directory;
         this.threads = NodeThreads.create(config.node().id(), faults);
@@ -136,6 +144,7 @@ public final class Node {
                         state.applier(),
                         faults,
                         this::movedTo,
+                        tls,
                         clock,
                         threads.timer(),
                         threads.snapshot(),
@@ -149,12 +158,12 @@ public final class Node {
                 config.node().id(),
                 List.of(roster, logged, config.cluster()),
                 book,
-                new AddressGrpcClient(config.cluster().id(), config.node().id(), clock),
+                new AddressGrpcClient(config.cluster().id(), config.node().id(), tls, clock),
                 raft::membersMoved);
         Introductions.Dialler dialler = nodes ->
-                new MembershipGrpcClient(config.cluster().id(), config.node().id(), nodes, clock);
+                new MembershipGrpcClient(config.cluster().id(), config.node().id(), nodes, tls, clock);
         this.removal = new Removal(config.node().id(), roster, config.cluster(), membership, dialler);
-        this.peers = PeerGrpcClient.of(roster, config.node().id(), clock);
+        this.peers = PeerGrpcClient.of(roster, config.node().id(), tls, clock);
         this.replica = new Replica(
                 settings, state, parts.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads);
         this.self = new NodeSelf(
@@ -163,10 +172,12 @@ public final class Node {
                 raft.consensus(),
                 new Storage(raft, diskWatch),
                 replica,
+                tls::status,
                 clock);
         this.diary = new ClusterDiary(self::status, this::others, peers, clock);
         NodeMeters meters = new NodeMeters(metrics);
         meters.bindStatus(self::status);
+        meters.bindTls(tls, clock);
         meters.bindRaft(raft, views);
         meters.bindReplica(replica);
         ReadConsistency reads =
@@ -177,7 +188,7 @@ public final class Node {
         ClusterControl control =
                 new ClusterChanges(roster, raft.consensus(), raft, peers, membership, dialler, book, views);
         Door forNodes = new PeerServer(
-                Listener.forPeers(config),
+                Listener.forPeers(config, tls),
                 List.of(
                         new PeerGrpcService(
                                 roster,
@@ -196,6 +207,7 @@ public final class Node {
                         Stream.of(forNodes),
                         new NodeDoors(
                                         config,
+                                        tls,
                                         roster,
                                         raft.consensus(),
                                         useCases(reads, control, clock),
@@ -271,12 +283,18 @@ public final class Node {
     /** With parts that a test chooses; otherwise as the public one. */
     static Node start(NodeConfig config, FaultHandler faults, NodeParts parts) throws StartException {
         config.warnings().forEach(LOG::warn);
+        Tls tls = new Tls(config, new SystemClock());
+        if (tls.status().plaintextBeyondLoopback()) {
+            LOG.warn(
+                    "tls.mode is {}: this node takes plaintext beyond loopback, and whoever reaches its ports can read and change everything",
+                    tls.mode().word());
+        }
         DataDirectory directory = DataDirectory.open(
                 config.node().dataDir(), config.cluster().id(), config.node().id());
         Node node = null;
         try {
-            Membership membership = findPart(config, directory, parts.supportedLevel());
-            node = new Node(config, faults, directory, membership, parts);
+            Membership membership = findPart(config, tls, directory, parts.supportedLevel());
+            node = new Node(config, tls, faults, directory, membership, parts);
             node.startParts();
             return node;
         } catch (InterruptedException e) {
@@ -296,7 +314,7 @@ public final class Node {
         }
     }
 
-    private static Membership findPart(NodeConfig config, DataDirectory directory, int supportedLevel)
+    private static Membership findPart(NodeConfig config, Tls tls, DataDirectory directory, int supportedLevel)
             throws StartException, IOException, PortInUseException, InterruptedException {
         Membership membership = new Membership(
                 config.node().id(),
@@ -310,7 +328,7 @@ public final class Node {
                             + config.node().id() + ')');
         }
         if (membership.phase() == Phase.NEW) {
-            new Lobby(config, membership, supportedLevel).await();
+            new Lobby(config, tls, membership, supportedLevel).await();
         }
         return membership;
     }
@@ -336,6 +354,8 @@ public final class Node {
         threads.timer().scheduleWithFixedDelay(addresses, 0, ADDRESSES_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         long diskTickNanos = DiskWatch.TICK.toNanos();
         threads.timer().scheduleWithFixedDelay(diskWatch::tick, diskTickNanos, diskTickNanos, TimeUnit.NANOSECONDS);
+        long reloadNanos = config.tls().reloadEvery().toNanos();
+        threads.certificates().scheduleWithFixedDelay(tls::reload, reloadNanos, reloadNanos, TimeUnit.NANOSECONDS);
         watchMember();
         LOG.info(
                 "Node {} of cluster {} listens: clients {}, HTTP {}, nodes {}, Raft {}",

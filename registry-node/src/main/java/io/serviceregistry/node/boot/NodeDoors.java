@@ -26,6 +26,7 @@ import io.serviceregistry.node.rpc.PublicApi;
 import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.service.UseCases;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.Tls;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Random;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
 /** The doors of a node for clients, all with the same use cases behind them. A further one is a line in {@link #all}. */
 record NodeDoors(
         NodeConfig config,
+        Tls tls,
         Cluster cluster,
         ConsensusView consensus,
         UseCases useCases,
@@ -50,7 +52,7 @@ record NodeDoors(
         List<BindableService> api = PublicApi.of(useCases, gate, cluster, consensus, threads.backups());
         return Stream.concat(
                 Stream.of(new GrpcServer(
-                        Listener.forClients(config),
+                        Listener.forClients(config, tls),
                         api.stream()
                                 .<BindableService>map(service -> new ObservedService(service, calls, clock))
                                 .toList(),
@@ -58,13 +60,13 @@ record NodeDoors(
                         gate,
                         answers,
                         threads.rpc())),
-                Listener.forHttp(config).stream()
+                Listener.forHttp(config, tls).stream()
                         .map(listener -> new HttpServer(listener, routes(api), config.limits(), calls)));
     }
 
     private List<HttpRoutes> routes(List<BindableService> api) {
         return List.of(
-                new BrowserRules(cluster),
+                new BrowserRules(cluster, tls.mode()),
                 new PacedAnswers(answers),
                 new ProbeRoutes(useCases.administration()::self),
                 new MetricsRoutes(metrics::scrape, threads.pages()),
@@ -75,7 +77,7 @@ record NodeDoors(
                         useCases.discovery(),
                         useCases.administration()::self,
                         new Random(new SecureRandom().nextLong())),
-                new UiRoutes(cluster));
+                new UiRoutes(cluster, tls.mode()));
     }
 
     /** Some are made at a time, one on each thread, and together they are to leave the registry most of the heap. */

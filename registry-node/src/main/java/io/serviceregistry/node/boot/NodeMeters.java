@@ -17,6 +17,8 @@ import io.serviceregistry.node.replication.WritePath;
 import io.serviceregistry.node.service.NodeStatus;
 import io.serviceregistry.node.service.ReadConsistency;
 import io.serviceregistry.node.service.ReadOptions.Level;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.node.watch.WatchContent.Resync.Reason;
 import io.serviceregistry.node.watch.WatchCounts;
 import io.serviceregistry.node.watch.WatchHub;
@@ -59,6 +61,16 @@ final class NodeMeters {
         status.gauge(Metric.FEATURE_LEVEL, NodeStatus::featureLevel);
         status.gauge(Metric.FEATURE_LEVEL_SUPPORTED, NodeStatus::supportedFeatureLevel);
         status.gauge(Metric.SNAPSHOT_INDEX, NodeStatus::snapshotIndex);
+    }
+
+    void bindTls(Tls tls, Clock clock) {
+        metrics.gauge(
+                Metric.CERTIFICATE_EXPIRES,
+                () -> tls.mode().takesTls()
+                        ? (tls.status().expiresAtMillis() - clock.wallMillis()) / MILLIS
+                        : Double.NaN);
+        metrics.counter(Metric.TLS_FAILURES, tls.handshakes()::failures);
+        metrics.counter(Metric.TLS_PLAINTEXT, tls.handshakes()::inPlaintext);
     }
 
     void bindRaft(RatisNode raft, Views views) {

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *     no room for
  * @param pages makes what scrapers ask for, one page at a time; refuses what it has no room for
  * @param backups each writes one backup, for as long as its caller reads; refuses a third
+ * @param certificates reads the files of TLS, which may lie on a volume that hangs
  * @param watchdog looks after the Raft member; nothing else, so that nothing else can hold it up
  */
 record NodeThreads(
@@ -42,6 +43,7 @@ record NodeThreads(
         ExecutorService requests,
         ExecutorService pages,
         ExecutorService backups,
+        ScheduledThreadPoolExecutor certificates,
         ScheduledThreadPoolExecutor watchdog) {
     /** More scrapers than any cluster needs; each gets its answer before its next scrape, or none. */
     private static final int MAX_WAITING_PAGES = 16;
@@ -70,6 +72,7 @@ record NodeThreads(
                 one(named(nodeId + "-requests"), MAX_WAITING_REQUESTS),
                 one(named(nodeId + "-pages"), MAX_WAITING_PAGES),
                 backups(named(nodeId + "-backup")),
+                scheduler(nodeId + "-certificates", faults),
                 scheduler(nodeId + "-watchdog", faults));
     }
 
@@ -116,5 +119,6 @@ record NodeThreads(
         requests.shutdownNow();
         pages.shutdownNow();
         backups.shutdownNow();
+        certificates.shutdownNow();
     }
 }

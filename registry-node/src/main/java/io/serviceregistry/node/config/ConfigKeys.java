@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -17,7 +18,10 @@ final class ConfigKeys {
     /** The one key whose empty value says something: at the hosts of the addresses. */
     static final String BIND_HOST = "node.bind-host";
 
-    /** The default of each key by its path. An empty default means that the key is required, but for the bind host. */
+    private static final Set<String> OPTIONAL =
+            Set.of(BIND_HOST, TlsConfig.CERT, TlsConfig.KEY, TlsConfig.CA, TlsConfig.NODES_CA);
+
+    /** The default of each key by its path. An empty default means that the key is required, unless it is among the optional. */
     static final Map<String, String> DEFAULTS = defaults();
 
     private ConfigKeys() {}
@@ -56,6 +60,13 @@ final class ConfigKeys {
         keys.put("limits.lane-size", "32MB");
         keys.put("limits.max-request-size", "1MB");
         keys.put("limits.max-calls-per-connection", "1000");
+        keys.put("tls.mode", "off");
+        keys.put(TlsConfig.CERT, "");
+        keys.put(TlsConfig.KEY, "");
+        keys.put(TlsConfig.CA, "");
+        keys.put(TlsConfig.NODES_CA, "");
+        keys.put("tls.reload-every", "10s");
+        keys.put("tls.connection-age", "1h");
         keys.put("stop.drain", "5s");
         keys.put("stop.leadership", "3s");
         keys.put("stop.close", "10s");
@@ -65,7 +76,7 @@ final class ConfigKeys {
     }
 
     static boolean isRequired(String key) {
-        return REQUIRED.equals(DEFAULTS.get(key)) && !key.equals(BIND_HOST);
+        return REQUIRED.equals(DEFAULTS.get(key)) && !OPTIONAL.contains(key);
     }
 
     /** The variable that overrides a key. */

@@ -4,6 +4,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** The text of every key, wherever it comes from, and the types it is read as. */
 final class ConfigValues {
@@ -25,17 +26,28 @@ final class ConfigValues {
     }
 
     Path directory(String key) {
+        Path directory = path(key, "directory");
+        if (directory.toAbsolutePath().toString().contains(",")) { // between directories, to what keeps the log
+            throw new ConfigException(
+                    key, directory.toAbsolutePath().toString(), "a directory without a comma in its path");
+        }
+        return directory;
+    }
+
+    Optional<Path> findFile(String key) {
+        if (text(key).contains("-----BEGIN")) { // it may be a secret, and is not shown
+            throw new ConfigException(key, key + " has the text of a PEM file (expected: the name of the file)");
+        }
+        return text(key).isEmpty() ? Optional.empty() : Optional.of(path(key, "file"));
+    }
+
+    private Path path(String key, String kind) {
         String text = text(key);
         if (text.startsWith("~") || text.startsWith("$") || text.contains("${")) {
-            throw new ConfigException(key, text, "the directory itself: no shell replaces ~ or a variable here");
+            throw new ConfigException(key, text, "the " + kind + " itself: no shell replaces ~ or a variable here");
         }
         try {
-            Path directory = Path.of(text);
-            if (directory.toAbsolutePath().toString().contains(",")) { // between directories, to what keeps the log
-                throw new ConfigException(
-                        key, directory.toAbsolutePath().toString(), "a directory without a comma in its path");
-            }
-            return directory;
+            return Path.of(text);
         } catch (InvalidPathException e) {
             // With umlauts, when the JVM runs in a locale without UTF-8; no property of Java changes that.
             throw new ConfigException(

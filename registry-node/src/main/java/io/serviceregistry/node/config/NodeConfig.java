@@ -20,6 +20,7 @@ public record NodeConfig(
         AgreementConfig agreement,
         WatchConfig watch,
         LimitsConfig limits,
+        TlsConfig tls,
         StopConfig stop,
         LogConfig log,
         List<String> misreadNames) {
@@ -61,6 +62,9 @@ public record NodeConfig(
         if (voters % 2 == 0) {
             warnings.add("cluster.members: " + voters + " members survive the loss of no more nodes than "
                     + (voters - 1) + " would (better: 1, 3 or 5)");
+        }
+        if (!tls.mode().takesTls() && tls.cert().isPresent()) {
+            warnings.add("tls.cert is set, but tls.mode is off: nothing is encrypted");
         }
         return warnings;
     }

@@ -188,6 +188,14 @@ public final class NodeConfigLoader {
                         values.size("limits.lane-size"),
                         Math.toIntExact(Math.min(values.size("limits.max-request-size"), Integer.MAX_VALUE)),
                         values.number("limits.max-calls-per-connection")),
+                new TlsConfig(
+                        TlsMode.parse("tls.mode", values.text("tls.mode")),
+                        values.findFile(TlsConfig.CERT),
+                        values.findFile(TlsConfig.KEY),
+                        values.findFile(TlsConfig.CA),
+                        values.findFile(TlsConfig.NODES_CA),
+                        values.duration("tls.reload-every"),
+                        values.duration("tls.connection-age")),
                 new StopConfig(
                         values.duration("stop.drain"),
                         values.duration("stop.leadership"),

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.config;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
@@ -9,16 +10,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The text of a file that people edit: UTF-8, or UTF-16 with the mark that editors on Windows put before it. */
-final class TextFile {
+public final class TextFile {
+    /** All public roots of the web together have a quarter of a MiB. */
+    private static final int MAX_BYTES = 4 << 20;
+
     private TextFile() {}
 
     /**
      * Reads a file.
      *
-     * @throws ConfigException when it is in another encoding, with the line that shows it
+     * @throws ConfigException when it is too large, or in another encoding, with the line that shows it
      */
-    static String read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+    public static String read(Path file) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(MAX_BYTES + 1);
+        }
+        if (bytes.length > MAX_BYTES) {
+            throw new ConfigException(null, "is too large (expected: at most " + SizeText.format(MAX_BYTES) + ')');
+        }
         if (begins(bytes, 0xFF, 0xFE)) {
             return decode(bytes, 2, StandardCharsets.UTF_16LE);
         }

@@ -10,6 +10,8 @@ import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.peer.OldCluster;
 import io.serviceregistry.node.raft.RestoredStorage;
+import io.serviceregistry.node.time.SystemClock;
+import io.serviceregistry.node.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -64,7 +66,7 @@ public final class Restore {
     }
 
     private static void refuseWhileItRuns(Backup backup, NodeConfig config) throws StartException {
-        Optional<String> sign = OldCluster.findSign(backup, config);
+        Optional<String> sign = OldCluster.findSign(backup, config, new Tls(config, new SystemClock()));
         if (sign.isPresent()) {
             throw new StartException(
                     ExitCode.OLD_CLUSTER_RUNS,

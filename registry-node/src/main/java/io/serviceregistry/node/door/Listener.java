@@ -3,40 +3,41 @@ package io.serviceregistry.node.door;
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.tls.Tls;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Where a server listens, and the key that says so.
+ * Where and how a server listens, and the key that says so.
  *
  * @param key named when the address cannot be had
  */
-public record Listener(String key, InetSocketAddress address) {
+public record Listener(String key, InetSocketAddress address, Tls tls) {
     /** For the clients of a node. */
-    public static Listener forClients(NodeConfig config) {
-        return of(config, "grpc", config.self().grpc());
+    public static Listener forClients(NodeConfig config, Tls tls) {
+        return of(config, tls, "grpc", config.self().grpc());
     }
 
     /** For the clients of a node by HTTP, if it takes any. */
-    public static Optional<Listener> forHttp(NodeConfig config) {
-        return config.self().http().map(http -> of(config, "http", http));
+    public static Optional<Listener> forHttp(NodeConfig config, Tls tls) {
+        return config.self().http().map(http -> of(config, tls, "http", http));
     }
 
     /** For the other nodes. */
-    public static Listener forPeers(NodeConfig config) {
-        return of(config, "peer", config.self().peer());
+    public static Listener forPeers(NodeConfig config, Tls tls) {
+        return of(config, tls, "peer", config.self().peer());
     }
 
-    private static Listener of(NodeConfig config, String name, Address known) {
+    private static Listener of(NodeConfig config, Tls tls, String name, Address known) {
         int place = config.cluster().members().stream()
                 .map(Member::id)
                 .toList()
                 .indexOf(config.node().id());
         Address bound = config.bind(known);
         return new Listener(
-                "cluster.members[" + place + "]." + name, new InetSocketAddress(bound.host(), bound.port()));
+                "cluster.members[" + place + "]." + name, new InetSocketAddress(bound.host(), bound.port()), tls);
     }
 
     /** Starts a server. */

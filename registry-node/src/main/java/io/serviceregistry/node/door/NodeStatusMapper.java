@@ -37,6 +37,7 @@ public final class NodeStatusMapper {
                 .setDiskSlowMillis(status.diskSlowMillis())
                 .setFeatureLevel(status.featureLevel())
                 .setSupportedFeatureLevel(status.supportedFeatureLevel())
+                .setTls(TlsStatusMapper.toSchema(status.tls()))
                 .setComparedIndex(agreement.comparedIndex())
                 .setAgreedIndex(agreement.agreedIndex())
                 .addAllNotCompared(agreement.notCompared());
@@ -75,7 +76,8 @@ public final class NodeStatusMapper {
                         status.getNotComparedList(),
                         status.hasDivergence() ? Optional.of(divergence(status.getDivergence())) : Optional.empty()),
                 levelOf(status.getFeatureLevel()),
-                levelOf(status.getSupportedFeatureLevel()));
+                levelOf(status.getSupportedFeatureLevel()),
+                TlsStatusMapper.fromSchema(status.getTls()));
     }
 
     /** A node that knows no levels says none, and is at the first. */

@@ -12,6 +12,7 @@ import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.door.Failures;
 import java.net.URI;
 import java.util.Locale;
@@ -41,10 +42,12 @@ public final class BrowserRules implements HttpRoutes {
             Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE);
 
     private final Cluster cluster;
+    private final TlsMode mode;
 
     /** The rules of a node of this cluster, with whichever members it has at a request. */
-    public BrowserRules(Cluster cluster) {
+    public BrowserRules(Cluster cluster, TlsMode mode) {
         this.cluster = cluster;
+        this.mode = mode;
     }
 
     @Override
@@ -95,10 +98,7 @@ public final class BrowserRules implements HttpRoutes {
     }
 
     private boolean isMember(String origin) {
-        return members()
-                .map(address -> lower("http://" + address))
-                .map(member -> member.endsWith(":80") ? member.substring(0, member.length() - 3) : member)
-                .anyMatch(origin::equals);
+        return members().flatMap(address -> MemberOrigins.of(address, mode)).anyMatch(origin::equals);
     }
 
     private boolean isMemberHost(String host) {

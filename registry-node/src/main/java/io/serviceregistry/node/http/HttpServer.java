@@ -2,12 +2,14 @@ package io.serviceregistry.node.http;
 
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
+import io.netty.channel.ChannelPipeline;
 import io.serviceregistry.node.config.LimitsConfig;
 import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.door.PortInUseException;
 import io.serviceregistry.node.door.UntakenBytes;
+import io.serviceregistry.node.tls.Tls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +48,7 @@ public final class HttpServer implements Door {
         ServerBuilder builder = Server.builder()
                 .http(listener.address())
                 .bossGroupFactory(AcceptLoop::new)
-                .childChannelPipelineCustomizer(pipeline -> pipeline.addFirst(new UntakenBytes(), new RawRequests()))
+                .childChannelPipelineCustomizer(pipeline -> prepare(pipeline, listener.tls()))
                 .maxRequestLength(limits.maxRequestBytes())
                 .http1MaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
                 .http1MaxHeaderSize(MAX_HEADER_BYTES)
@@ -60,6 +62,14 @@ public final class HttpServer implements Door {
         routes.forEach(each -> each.addTo(builder));
         builder.decorator(service -> new ObservedRequests(service, observer));
         this.server = builder.build();
+    }
+
+    private static void prepare(ChannelPipeline connection, Tls tls) {
+        connection.addFirst(new RawRequests());
+        if (tls.mode().takesTls()) {
+            connection.addFirst(new HttpTls(tls));
+        }
+        connection.addFirst(new UntakenBytes());
     }
 
     @Override

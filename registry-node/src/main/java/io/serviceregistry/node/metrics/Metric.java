@@ -28,6 +28,19 @@ public enum Metric {
     COMPARED_INDEX("registry.agreement.compared.index", Kind.GAUGE, "The last log index at which states were compared"),
     DIVERGED("registry.agreement.diverged", Kind.GAUGE, "1 while the state counts as wrong, 0 otherwise"),
 
+    CERTIFICATE_EXPIRES(
+            "registry.certificate.expires",
+            Kind.SECONDS,
+            "How long the node's certificate is still valid; not a number without one"),
+    TLS_FAILURES(
+            "registry.tls.failures",
+            Kind.COUNTER,
+            "Connections whose handshake failed, or that were closed for being plaintext"),
+    TLS_PLAINTEXT(
+            "registry.tls.plaintext.connections",
+            Kind.COUNTER,
+            "Connections that were taken in plaintext while tls.mode takes both"),
+
     DISK_SLOW("registry.disk.slow", Kind.SECONDS, "For how long the disk has been slow; 0 while it is not"),
     SNAPSHOT_INDEX(
             "registry.snapshot.index", Kind.GAUGE, "The log index of the newest durable snapshot; 0 without one"),

@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.membership.AddressCalls;
 import io.serviceregistry.node.membership.AddressEntry;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.proto.peer.v1.ExchangeAddressesRequest;
 import io.serviceregistry.proto.peer.v1.MembershipServiceGrpc;
 import io.serviceregistry.proto.peer.v1.Origin;
@@ -18,14 +19,16 @@ import java.util.concurrent.CompletableFuture;
 /** Tells nodes where all are, over gRPC. */
 public final class AddressGrpcClient implements AddressCalls {
     private final Origin origin;
+    private final Tls tls;
     private final Clock clock;
     private final Map<Address, PeerLink> links = new HashMap<>();
     private boolean closed;
 
     /** Connects with the first call. */
-    public AddressGrpcClient(String clusterId, String nodeId, Clock clock) {
+    public AddressGrpcClient(String clusterId, String nodeId, Tls tls, Clock clock) {
         this.origin =
                 Origin.newBuilder().setClusterId(clusterId).setNodeId(nodeId).build();
+        this.tls = tls;
         this.clock = clock;
     }
 
@@ -50,7 +53,7 @@ public final class AddressGrpcClient implements AddressCalls {
                 .setOrigin(origin)
                 .addAllEntries(AddressMapper.toSchema(entries))
                 .build();
-        return links.computeIfAbsent(address, to -> new PeerLink(to, clock))
+        return links.computeIfAbsent(address, to -> new PeerLink(Tls.ANY_NODE, to, tls, clock))
                 .call(MembershipServiceGrpc.getExchangeAddressesMethod(), request, timeout)
                 .thenApply(response -> AddressMapper.fromSchema(response.getEntriesList()));
     }

@@ -6,6 +6,7 @@ import io.serviceregistry.node.door.NodeStatusMapper;
 import io.serviceregistry.node.membership.Introductions;
 import io.serviceregistry.node.membership.Standing;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.proto.peer.v1.IntroduceRequest;
 import io.serviceregistry.proto.peer.v1.InviteRequest;
 import io.serviceregistry.proto.peer.v1.MembershipServiceGrpc;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes that are asked who they are, over gRPC. Thread-safe, never blocks. */
@@ -25,16 +27,16 @@ public final class MembershipGrpcClient implements Introductions {
     private final Map<String, PeerLink> links = new TreeMap<>();
 
     /** Knows the given nodes by their peer addresses; connects with the first call. */
-    public MembershipGrpcClient(String clusterId, String nodeId, Map<String, Address> nodes, Clock clock) {
-        this(clusterId, nodeId, nodes, clock, PeerLink.CONNECT_WITHIN);
+    public MembershipGrpcClient(String clusterId, String nodeId, Map<String, Address> nodes, Tls tls, Clock clock) {
+        this(clusterId, nodeId, nodes, (node, address) -> new PeerLink(node, address, tls, clock));
     }
 
-    /** The same, with another patience for a connection: a system says only after seconds that there is no way to a host. */
-    public MembershipGrpcClient(
-            String clusterId, String nodeId, Map<String, Address> nodes, Clock clock, Duration connectWithin) {
+    /** The same, with links of another kind. */
+    MembershipGrpcClient(
+            String clusterId, String nodeId, Map<String, Address> nodes, BiFunction<String, Address, PeerLink> link) {
         this.origin =
                 Origin.newBuilder().setClusterId(clusterId).setNodeId(nodeId).build();
-        nodes.forEach((node, address) -> links.put(node, new PeerLink(address, clock, connectWithin)));
+        nodes.forEach((node, address) -> links.put(node, link.apply(node, address)));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.serviceregistry.node.membership.Phase;
 import io.serviceregistry.node.membership.Standing;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
+import io.serviceregistry.node.tls.Tls;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,8 @@ import java.util.concurrent.TimeUnit;
  * be. Both serving at once, each with the same instances, is what an operator rarely wants and cannot see.
  *
  * <p>Nobody is at a place when the connection is refused, when there is no way to the host, or when its name means nothing. Who is
- * silent may be busy, paused or cut off: it is asked for as long as patience lasts, and then counts as there. Blocks.
+ * silent may be busy, paused or cut off: it is asked for as long as patience lasts, and then counts as there. So does one with
+ * whom no handshake of TLS succeeds: the old cluster takes no certificate of the new one. Blocks.
  */
 public final class OldCluster {
     /** A machine that is short of everything takes seconds for an answer, and hardly ever so many. */
@@ -45,15 +47,19 @@ public final class OldCluster {
     }
 
     /** Why it counts as there, in words that follow "the cluster of the backup"; empty when it is gone. */
-    public static Optional<String> findSign(Backup backup, NodeConfig config) {
-        return findSign(backup, config, PATIENCE);
+    public static Optional<String> findSign(Backup backup, NodeConfig config, Tls tls) {
+        return findSign(backup, config, tls, PATIENCE);
     }
 
-    static Optional<String> findSign(Backup backup, NodeConfig config, Duration patience) {
+    static Optional<String> findSign(Backup backup, NodeConfig config, Tls tls, Duration patience) {
         Clock clock = new SystemClock();
         Map<String, Address> places = places(backup, config);
-        try (MembershipGrpcClient calls =
-                new MembershipGrpcClient(backup.clusterId(), config.node().id(), places, clock, patience)) {
+        // All the patience for a connection too: a system says only after seconds that there is no way to a host.
+        try (MembershipGrpcClient calls = new MembershipGrpcClient(
+                backup.clusterId(),
+                config.node().id(),
+                places,
+                (place, address) -> new PeerLink(Tls.ANY_NODE, address, tls, clock, patience))) {
             OldCluster cluster = new OldCluster(calls, clock, clock.monotonicNanos() + patience.toNanos());
             Map<String, CompletableFuture<Standing>> asked = new TreeMap<>();
             places.keySet().forEach(place -> asked.put(place, cluster.ask(place)));

@@ -10,6 +10,7 @@ import io.serviceregistry.node.replication.SupportedLevels;
 import io.serviceregistry.node.service.NodeStatus;
 import io.serviceregistry.node.service.PeerStatuses;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.proto.peer.v1.CurrentTermRequest;
 import io.serviceregistry.proto.peer.v1.CurrentTermResponse;
 import io.serviceregistry.proto.peer.v1.ForwardRequest;
@@ -35,20 +36,23 @@ import org.jspecify.annotations.Nullable;
 public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevels, AutoCloseable {
     private final Origin origin;
     private final Function<String, Optional<Address>> addresses;
+    private final Tls tls;
     private final Clock clock;
     private final ConcurrentMap<String, Link> links = new ConcurrentHashMap<>();
 
     /** Knows nodes by their peer addresses, as they are at a call; connects with the first one. */
-    public PeerGrpcClient(String clusterId, String nodeId, Function<String, Optional<Address>> addresses, Clock clock) {
+    public PeerGrpcClient(
+            String clusterId, String nodeId, Function<String, Optional<Address>> addresses, Tls tls, Clock clock) {
         this.origin =
                 Origin.newBuilder().setClusterId(clusterId).setNodeId(nodeId).build();
         this.addresses = addresses;
+        this.tls = tls;
         this.clock = clock;
     }
 
     /** Knows the members of a cluster. */
-    public static PeerGrpcClient of(Cluster cluster, String nodeId, Clock clock) {
-        return new PeerGrpcClient(cluster.id(), nodeId, id -> cluster.find(id).map(Member::peer), clock);
+    public static PeerGrpcClient of(Cluster cluster, String nodeId, Tls tls, Clock clock) {
+        return new PeerGrpcClient(cluster.id(), nodeId, id -> cluster.find(id).map(Member::peer), tls, clock);
     }
 
     @Override
@@ -121,18 +125,18 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
         Link known = links.get(nodeId);
         return known != null && known.address().equals(address)
                 ? known.open()
-                : links.compute(nodeId, (id, former) -> renewed(former, address))
+                : links.compute(nodeId, (id, former) -> renewed(id, former, address))
                         .open();
     }
 
-    private Link renewed(@Nullable Link former, Address address) {
+    private Link renewed(String nodeId, @Nullable Link former, Address address) {
         if (former != null && former.address().equals(address)) {
             return former; // another thread was faster
         }
         if (former != null) {
             former.open().close();
         }
-        return new Link(address, new PeerLink(address, clock));
+        return new Link(address, new PeerLink(nodeId, address, tls, clock));
     }
 
     private record Link(Address address, PeerLink open) {}

@@ -12,7 +12,9 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
 import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.door.CurrentContext;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.Tls;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -44,15 +46,20 @@ final class PeerLink {
     /** When the first call since the last answer began. */
     private @Nullable Long silentSinceNanos;
 
-    PeerLink(Address address, Clock clock) {
-        this(address, clock, CONNECT_WITHIN);
+    /** With TLS nobody but {@code nodeId} is taken at the other end, unless it is {@link Tls#ANY_NODE}. */
+    PeerLink(String nodeId, Address address, Tls tls, Clock clock) {
+        this(nodeId, address, tls, clock, CONNECT_WITHIN);
     }
 
     @SuppressWarnings("deprecation") // gRPC has no other way to give one channel a resolver of its own
-    PeerLink(Address address, Clock clock, Duration connectWithin) {
-        this.channel = NettyChannelBuilder.forTarget(PeerResolver.TARGET)
-                .nameResolverFactory(PeerResolver.of(address))
-                .usePlaintext()
+    PeerLink(String nodeId, Address address, Tls tls, Clock clock, Duration connectWithin) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(PeerResolver.TARGET);
+        if (tls.mode().dialsTls()) {
+            builder.sslContext(CurrentContext.toNodes(tls)).overrideAuthority(nodeId);
+        } else {
+            builder.usePlaintext();
+        }
+        this.channel = builder.nameResolverFactory(PeerResolver.of(address))
                 .directExecutor() // whoever waits for an answer hands over by itself
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectWithin.toMillis()))
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)

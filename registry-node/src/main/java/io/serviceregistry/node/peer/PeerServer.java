@@ -2,14 +2,16 @@ package io.serviceregistry.node.peer;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
+import io.serviceregistry.node.door.CurrentContext;
 import io.serviceregistry.node.door.Door;
+import io.serviceregistry.node.door.GrpcTls;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.door.PortInUseException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** The door for the other nodes: they are needed until leadership has moved, so it takes calls until it is closed. */
 public final class PeerServer implements Door {
@@ -24,7 +26,8 @@ public final class PeerServer implements Door {
     /** A server that does not listen yet. */
     public PeerServer(Listener listener, List<BindableService> services) {
         this.listener = listener;
-        this.server = NettyServerBuilder.forAddress(listener.address())
+        this.server = GrpcTls.server(listener, CurrentContext.forNodes(listener.tls()), UnaryOperator.identity())
+                .intercept(new OriginGuard(listener.tls()))
                 .directExecutor() // nothing blocks, and a term asked for is a pulse of every read
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .maxInboundMetadataSize(MAX_HEADER_BYTES)

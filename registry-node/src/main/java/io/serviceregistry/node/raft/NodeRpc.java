@@ -1,9 +1,11 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.Tls;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -22,15 +24,17 @@ import org.apache.ratis.util.TimeDuration;
 public final class NodeRpc implements RpcType {
     private static final String NAMES = "service-registry.member-names";
     private static final String CLOCK = "service-registry.clock";
+    private static final String TLS = "service-registry.tls";
 
     /** For Ratis. */
     public NodeRpc() {}
 
-    /** What Ratis passes on to the transport: how to find members, and for how long they have been silent. */
-    static Parameters parameters(MemberNames names, Clock clock) {
+    /** What Ratis passes on to the transport: how to find and dial members, and for how long they have been silent. */
+    static Parameters parameters(MemberNames names, Tls tls, Clock clock) {
         Parameters parameters = new Parameters();
         parameters.put(NAMES, names, MemberNames.class);
         parameters.put(CLOCK, clock, Clock.class);
+        parameters.put(TLS, tls, Tls.class);
         return parameters;
     }
 
@@ -47,17 +51,25 @@ public final class NodeRpc implements RpcType {
     private static final class Factory extends GrpcFactory {
         private final MemberNames names;
         private final Clock clock;
+        private final Tls tls;
+        private final GrpcServices.Customizer customizer;
 
         Factory(Parameters parameters) {
             super(parameters);
             this.names = parameters.get(NAMES, MemberNames.class);
             this.clock = parameters.get(CLOCK, Clock.class);
+            this.tls = parameters.get(TLS, Tls.class);
+            this.customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
         }
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
             return new NamedMembers(
-                    (GrpcServicesImpl) super.newRaftServerRpc(server),
+                    GrpcServicesImpl.newBuilder()
+                            .setServer(server)
+                            .setCustomizer(customizer)
+                            .setServerSslContextForClient(tls.mode().dialsTls() ? RaftContext.toNodes(tls) : null)
+                            .build(),
                     names,
                     new ElectionRounds(server),
                     clock,

@@ -3,6 +3,7 @@ package io.serviceregistry.node.raft;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.Tls;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,6 +16,7 @@ import java.util.function.Function;
  * @param faults told when the node must end
  * @param movedTo the "host:port" of a member that is not where the log has it any more; {@link RatisNode#membersMoved} says that
  *     it may answer otherwise
+ * @param tls for its port, and for its calls to other members
  * @param clock tells snapshots when they are due
  * @param timer runs short tasks
  * @param snapshotWriter runs one task at a time, off every other thread
@@ -24,6 +26,7 @@ public record RaftSurroundings(
         LogApplier applier,
         FaultHandler faults,
         Function<String, Optional<String>> movedTo,
+        Tls tls,
         Clock clock,
         ScheduledExecutorService timer,
         Executor snapshotWriter,

@@ -112,12 +112,12 @@ public final class RatisNode implements Electorate {
                 new RatisStateMachine(settings.clusterId(), surroundings, snapshots, lowWater, reading, order);
         RaftGroupId groupId = RaftGroupId.valueOf(groupUuid(settings.clusterId()));
         this.names = new MemberNames(surroundings.movedTo());
-        Parameters parameters = NodeRpc.parameters(names, surroundings.clock());
+        Parameters parameters = NodeRpc.parameters(names, surroundings.tls(), surroundings.clock());
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             builder.intercept(new UnforcedEntries(() -> division().getRaftLog()));
             builder.intercept(new LateChunks(() -> division().getInfo().getCurrentTerm()));
             interceptors.forEach(builder::intercept);
-            return builder;
+            return RaftTls.secure(builder, surroundings.tls());
         });
         this.server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(settings.nodeId()))

@@ -4,7 +4,6 @@ import io.grpc.Attributes;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
-import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,17 +13,21 @@ import io.serviceregistry.node.door.UntakenBytes;
 
 /**
  * Has {@link UntakenBytes} watch over the connections of a server, and its calls know them: gRPC lets nobody else near a connection than who
- * negotiates its protocol. What is spoken is what gRPC speaks without TLS.
+ * negotiates its protocol. What is spoken is left to the next one.
  */
 final class ClientConnections implements ProtocolNegotiator {
     /** Of the connection of a call, among its attributes. */
     static final Attributes.Key<UntakenBytes> UNTAKEN = Attributes.Key.create("untaken");
 
-    private final ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
+    private final ProtocolNegotiator next;
+
+    ClientConnections(ProtocolNegotiator next) {
+        this.next = next;
+    }
 
     @Override
     public AsciiString scheme() {
-        return plain.scheme();
+        return next.scheme();
     }
 
     @Override
@@ -35,7 +38,7 @@ final class ClientConnections implements ProtocolNegotiator {
                 if (event instanceof ProtocolNegotiationEvent begun) {
                     UntakenBytes untaken = new UntakenBytes();
                     ctx.pipeline().addFirst(untaken);
-                    ctx.pipeline().replace(this, null, plain.newHandler(http2));
+                    ctx.pipeline().replace(this, null, next.newHandler(http2));
                     ctx.fireUserEventTriggered(with(untaken, begun));
                 } else {
                     ctx.fireUserEventTriggered(event);
@@ -52,6 +55,6 @@ final class ClientConnections implements ProtocolNegotiator {
 
     @Override
     public void close() {
-        plain.close();
+        next.close();
     }
 }

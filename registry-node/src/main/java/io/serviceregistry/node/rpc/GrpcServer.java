@@ -10,7 +10,9 @@ import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.serviceregistry.node.config.LimitsConfig;
 import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.door.CurrentContext;
 import io.serviceregistry.node.door.Door;
+import io.serviceregistry.node.door.GrpcTls;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.door.PortInUseException;
 import io.serviceregistry.node.service.AdmissionControl;
@@ -45,8 +47,8 @@ public final class GrpcServer implements Door {
             Executor executor) {
         this.listener = listener;
         services.add(HealthStatusManager.SERVICE_NAME_ALL_SERVICES);
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(listener.address())
-                .protocolNegotiator(new ClientConnections())
+        NettyServerBuilder builder = GrpcTls.server(
+                        listener, CurrentContext.forClients(listener.tls(), "h2"), ClientConnections::new)
                 .executor(executor)
                 .maxInboundMessageSize(limits.maxRequestBytes())
                 .maxInboundMetadataSize(MAX_HEADER_BYTES)

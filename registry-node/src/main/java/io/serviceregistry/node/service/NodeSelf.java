@@ -10,9 +10,11 @@ import io.serviceregistry.node.replication.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.Views;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.TlsStatus;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** What a node knows of itself: how fresh its view is, whether it can serve, its status. Thread-safe. */
 public final class NodeSelf implements Freshness, Readiness {
@@ -23,6 +25,7 @@ public final class NodeSelf implements Freshness, Readiness {
     private final OwnState state;
     private final Views views;
     private final CoalescedReadBarrier barrier;
+    private final Supplier<TlsStatus> tls;
     private final Clock clock;
     private final long startedAtNanos;
 
@@ -45,6 +48,7 @@ public final class NodeSelf implements Freshness, Readiness {
             ConsensusView consensus,
             Storage storage,
             Replica replica,
+            Supplier<TlsStatus> tls,
             Clock clock) {
         this.version = version;
         this.supportedLevel = supportedLevel;
@@ -53,6 +57,7 @@ public final class NodeSelf implements Freshness, Readiness {
         this.state = replica.state().judged();
         this.views = replica.state().views();
         this.barrier = replica.barrier();
+        this.tls = tls;
         this.clock = clock;
         this.startedAtNanos = clock.monotonicNanos();
     }
@@ -111,7 +116,8 @@ public final class NodeSelf implements Freshness, Readiness {
                 storage.slowMillis().orElse(0),
                 agreement(image.agreement()),
                 image.featureLevel(),
-                supportedLevel);
+                supportedLevel,
+                tls.get());
     }
 
     private StateAgreement agreement(Agreement compared) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.service;
 
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.tls.TlsStatus;
 import java.util.List;
 
 /**
@@ -39,12 +40,14 @@ public record NodeStatus(
         long diskSlowMillis,
         StateAgreement agreement,
         int featureLevel,
-        int supportedFeatureLevel) {
+        int supportedFeatureLevel,
+        TlsStatus tls) {
     /** A longer list helps nobody: whoever holds so many has one cause to look for. */
     public static final int MAX_HELD = 100;
 
     /** Of a node that takes no part in a cluster yet. */
-    public static NodeStatus withoutPart(String nodeId, String version, String reason, long uptimeMillis) {
+    public static NodeStatus withoutPart(
+            String nodeId, String version, String reason, long uptimeMillis, TlsStatus tls) {
         return new NodeStatus(
                 nodeId,
                 Role.NOT_SERVING,
@@ -65,7 +68,8 @@ public record NodeStatus(
                 0,
                 StateAgreement.NONE,
                 FeatureLevel.FIRST,
-                FeatureLevel.NEWEST);
+                FeatureLevel.NEWEST,
+                tls);
     }
 
     public NodeStatus {

@@ -6,6 +6,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.node.config.ConfigException;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.config.Port;
 import io.serviceregistry.node.directory.Restore;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.http.HttpServer;
@@ -24,15 +25,18 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A cluster of real nodes in this JVM, so that a test can reach into their memory. */
@@ -43,14 +47,14 @@ final class NodesInOneJvm implements AutoCloseable {
     private static final int PORTS = 4;
 
     private final Path directory;
-    private final String settings;
+    private final UnaryOperator<String> settings;
     private final Function<String, NodeParts> parts;
     private final String clusterId;
     private final List<String> ids = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
     private final Map<String, Node> running = Collections.synchronizedMap(new TreeMap<>());
     private final List<Thread> starters = new ArrayList<>();
-    private final Map<String, ManagedChannel> channels = new TreeMap<>();
+    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<String> faults = new ConcurrentLinkedQueue<>();
 
     /** Starts n1 and on; {@code settings} are more sections of the configuration. */
@@ -58,15 +62,20 @@ final class NodesInOneJvm implements AutoCloseable {
         this(nodes, directory, settings, id -> NodeParts.STANDARD);
     }
 
+    /** The same, of nodes with settings that are asked for at each start. */
+    NodesInOneJvm(int nodes, Path directory, UnaryOperator<String> settings) throws Exception {
+        this(nodes, directory, settings, id -> NodeParts.STANDARD, CLUSTER_ID, Optional.empty());
+    }
+
     /** The same, of nodes with parts that are asked for at each start. */
     NodesInOneJvm(int nodes, Path directory, String settings, Function<String, NodeParts> parts) throws Exception {
-        this(nodes, directory, settings, parts, CLUSTER_ID, Optional.empty());
+        this(nodes, directory, id -> settings, parts, CLUSTER_ID, Optional.empty());
     }
 
     /** Starts a cluster of another id, whose nodes were all restored from a backup if there is one. */
     NodesInOneJvm(int nodes, Path directory, String settings, String clusterId, Optional<Path> backup)
             throws Exception {
-        this(nodes, directory, settings, id -> NodeParts.STANDARD, clusterId, backup);
+        this(nodes, directory, id -> settings, id -> NodeParts.STANDARD, clusterId, backup);
     }
 
     /** Plans a node of another cluster, and starts none. */
@@ -74,7 +83,7 @@ final class NodesInOneJvm implements AutoCloseable {
         this.parts = id -> NodeParts.STANDARD;
         this.directory = directory;
         this.clusterId = clusterId;
-        this.settings = "";
+        this.settings = id -> "";
         ports.addAll(FreePorts.find(PORTS));
         ids.add("n1");
     }
@@ -82,7 +91,7 @@ final class NodesInOneJvm implements AutoCloseable {
     private NodesInOneJvm(
             int nodes,
             Path directory,
-            String settings,
+            UnaryOperator<String> settings,
             Function<String, NodeParts> parts,
             String clusterId,
             Optional<Path> backup)
@@ -250,6 +259,15 @@ final class NodesInOneJvm implements AutoCloseable {
         return channel;
     }
 
+    int port(String id, Port port) {
+        return config(id).self().addresses().find(port).orElseThrow().port();
+    }
+
+    /** From now on a node is called by this channel. */
+    void callBy(String id, ManagedChannel channel) {
+        Objects.requireNonNull(channels.put(id, channel)).shutdown();
+    }
+
     /** The beginning of a node's URLs. */
     String http(String id) {
         return "http://127.0.0.1:" + ports.get(PORTS * ids.indexOf(id) + 3);
@@ -308,7 +326,7 @@ final class NodesInOneJvm implements AutoCloseable {
             yaml.append(" http: \"127.0.0.1:%d\"}\n".formatted(ports.get(first + 3)));
         }
         return yaml.append("node:\n  id: %s\n  data-dir: %s\n".formatted(id, directory.resolve(id)))
-                .append(settings)
+                .append(settings.apply(id))
                 .toString();
     }
 }

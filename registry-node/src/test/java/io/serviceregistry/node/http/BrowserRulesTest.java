@@ -8,6 +8,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.ResponseHeaders;
 import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.config.TlsMode;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What pages may do through somebody's browser. */
 class BrowserRulesTest {
     private static final BrowserRules RULES = new BrowserRules(
-            Clusters.at("127.0.0.1:7501", "registry-2.example.com:7501", "[fd00::3]:7501", "registry-4:80"));
+            Clusters.at("127.0.0.1:7501", "registry-2.example.com:7501", "[fd00::3]:7501", "registry-4:80"),
+            TlsMode.OFF);
 
     private final AtomicInteger changes = new AtomicInteger();
     private HttpDoor door;
@@ -51,17 +53,19 @@ class BrowserRulesTest {
     @Test
     void thePagesOfANewMemberMayActAndThoseOfAFormerOneMayNot() {
         List<Member> now = new ArrayList<>(Clusters.at("old.example:7501").members());
-        BrowserRules rules = new BrowserRules(new Cluster() {
-            @Override
-            public String id() {
-                return "local";
-            }
+        BrowserRules rules = new BrowserRules(
+                new Cluster() {
+                    @Override
+                    public String id() {
+                        return "local";
+                    }
 
-            @Override
-            public List<Member> members() {
-                return now;
-            }
-        });
+                    @Override
+                    public List<Member> members() {
+                        return now;
+                    }
+                },
+                TlsMode.OFF);
         assertThat(rules.mayChange("http://old.example:7501", "old.example:7501"))
                 .isTrue();
         assertThat(rules.mayChange("http://new.example:7501", "new.example:7501"))

@@ -18,6 +18,8 @@ import io.serviceregistry.node.service.StateAgreement;
 import io.serviceregistry.node.service.StatePoint;
 import io.serviceregistry.node.service.Submissions;
 import io.serviceregistry.node.testkit.ManualReadiness;
+import io.serviceregistry.node.testkit.Plaintext;
+import io.serviceregistry.node.tls.TlsStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -55,7 +57,10 @@ public final class HttpDoor implements AutoCloseable {
     private HttpDoor(Function<HttpDoor, HttpRoutes> routes) throws Exception {
         barrier.complete(log.views().current());
         server = new HttpServer(
-                new Listener("cluster.members[0].http", new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0)),
+                new Listener(
+                        "cluster.members[0].http",
+                        new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0),
+                        Plaintext.TLS),
                 List.of(routes.apply(this)),
                 LIMITS,
                 CallObserver.NONE);
@@ -107,7 +112,8 @@ public final class HttpDoor implements AutoCloseable {
                 6,
                 StateAgreement.NONE,
                 1,
-                2);
+                2,
+                TlsStatus.OFF);
     }
 
     public int port() {

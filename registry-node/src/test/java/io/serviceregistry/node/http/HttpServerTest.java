@@ -16,6 +16,8 @@ import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.service.NodeStatus;
 import io.serviceregistry.node.service.StateAgreement;
 import io.serviceregistry.node.service.StatePoint;
+import io.serviceregistry.node.testkit.Plaintext;
+import io.serviceregistry.node.tls.TlsStatus;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -213,7 +215,7 @@ class HttpServerTest {
             });
         };
         return new HttpServer(
-                new Listener("cluster.members[0].http", new InetSocketAddress("127.0.0.1", port)),
+                new Listener("cluster.members[0].http", new InetSocketAddress("127.0.0.1", port), Plaintext.TLS),
                 List.of(new ProbeRoutes(this::status), own),
                 LIMITS,
                 CallObserver.NONE);
@@ -240,6 +242,7 @@ class HttpServerTest {
                 0,
                 new StateAgreement(0, 0, List.of(), Optional.empty()),
                 1,
-                1);
+                1,
+                TlsStatus.OFF);
     }
 }

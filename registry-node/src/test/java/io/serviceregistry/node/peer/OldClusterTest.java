@@ -10,7 +10,14 @@ import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.codec.Backup;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.door.Listener;
+import io.serviceregistry.node.testkit.Authority;
+import io.serviceregistry.node.testkit.NodeFiles;
+import io.serviceregistry.node.testkit.Plaintext;
+import io.serviceregistry.node.time.SystemClock;
+import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.proto.peer.v1.IntroduceRequest;
 import io.serviceregistry.proto.peer.v1.IntroduceResponse;
 import io.serviceregistry.proto.peer.v1.MembershipPhase;
@@ -20,6 +27,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +36,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a restore takes for a sign that the cluster of its backup lives. */
 class OldClusterTest {
@@ -78,6 +89,27 @@ class OldClusterTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"REQUIRED, REQUIRED", "REQUIRED, OFF", "OFF, REQUIRED"})
+    void aMemberWithWhomNoHandshakeSucceedsMayBeThere(TlsMode old, TlsMode restored, @TempDir Path directory)
+            throws Exception {
+        Authority authority = new Authority();
+        Tls ofOld = NodeFiles.issued(directory, authority, "old", "n1").open(old, new SystemClock());
+        Tls ofNew = NodeFiles.issued(directory, authority, "new", "n1").open(restored, new SystemClock());
+        PeerServer member =
+                new PeerServer(new Listener("peer", new InetSocketAddress("127.0.0.1", 0), ofOld), List.of());
+        member.start();
+        try {
+            assertThat(sign("127.0.0.1:" + member.port(), ofNew, Duration.ofSeconds(1)))
+                    .get()
+                    .asString()
+                    .startsWith("may still be there")
+                    .contains(":" + member.port());
+        } finally {
+            member.close(PATIENCE);
+        }
+    }
+
     private interface Answering {
         void to(StreamObserver<IntroduceResponse> answer);
     }
@@ -95,6 +127,10 @@ class OldClusterTest {
     }
 
     private static Optional<String> sign(String oldPeer, Duration patience) {
+        return sign(oldPeer, Plaintext.TLS, patience);
+    }
+
+    private static Optional<String> sign(String oldPeer, Tls tls, Duration patience) {
         List<Integer> ports = FreePorts.find(3);
         NodeConfig config = NodeConfigLoader.parse("""
                 cluster:
@@ -105,6 +141,6 @@ class OldClusterTest {
                   id: n1
                   data-dir: unused
                 """.formatted(ports.toArray()), Map.of());
-        return OldCluster.findSign(new Backup("old", List.of(oldPeer), StateImage.empty()), config, patience);
+        return OldCluster.findSign(new Backup("old", List.of(oldPeer), StateImage.empty()), config, tls, patience);
     }
 }

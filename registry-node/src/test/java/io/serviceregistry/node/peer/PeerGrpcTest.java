@@ -23,6 +23,7 @@ import io.serviceregistry.node.replication.Peers.ForwardedOutcome;
 import io.serviceregistry.node.replication.Peers.ReadIndexAnswer;
 import io.serviceregistry.node.rpc.TestedDoor;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.Plaintext;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
 import java.net.InetAddress;
@@ -236,6 +237,7 @@ class PeerGrpcTest {
                         "local",
                         "n2",
                         id -> Optional.of(TestedDoor.address("127.0.0.1", blackHole.getLocalPort())),
+                        Plaintext.TLS,
                         manual)) {
             blackHole.setSoTimeout(10_000);
             assertThat(failure(caller.currentTerm("n1", patience)).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
@@ -254,7 +256,11 @@ class PeerGrpcTest {
     private PeerGrpcClient client(String clusterId) {
         Address n1 = door.peerAddress();
         return new PeerGrpcClient(
-                clusterId, "n2", id -> id.equals("n1") ? Optional.of(n1) : Optional.empty(), new SystemClock());
+                clusterId,
+                "n2",
+                id -> id.equals("n1") ? Optional.of(n1) : Optional.empty(),
+                Plaintext.TLS,
+                new SystemClock());
     }
 
     private static ForwardedCommand barrier() {

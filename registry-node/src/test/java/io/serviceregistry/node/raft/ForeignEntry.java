@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.testkit.Plaintext;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +52,8 @@ public final class ForeignEntry {
                 .setGroup(RaftGroup.valueOf(group, self))
                 .setStateMachine(new BaseStateMachine())
                 .setProperties(RatisProperties.of(settings))
-                .setParameters(NodeRpc.parameters(new MemberNames(member -> Optional.empty()), new SystemClock()))
+                .setParameters(NodeRpc.parameters(
+                        new MemberNames(member -> Optional.empty()), Plaintext.TLS, new SystemClock()))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build()) {
             server.start();

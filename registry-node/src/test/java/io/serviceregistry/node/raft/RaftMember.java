@@ -17,6 +17,7 @@ import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.Views;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualJudge;
+import io.serviceregistry.node.testkit.Plaintext;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,6 +80,7 @@ final class RaftMember implements AutoCloseable {
                             new LogApplier(views, new Ears(), ManualJudge.content(), FeatureLevel.NEWEST),
                             (kind, what, cause) -> faults.add(settings.nodeId() + ": " + what + ": " + cause),
                             member -> Optional.ofNullable(moved.get(member)),
+                            Plaintext.TLS,
                             new SystemClock(),
                             timer,
                             background,

@@ -40,6 +40,8 @@ import io.serviceregistry.node.service.Submissions;
 import io.serviceregistry.node.service.Watches;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
+import io.serviceregistry.node.testkit.Plaintext;
+import io.serviceregistry.node.tls.TlsStatus;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
@@ -175,7 +177,7 @@ public final class TestedDoor implements AutoCloseable {
     }
 
     public static Listener loopback(String key, int port) {
-        return new Listener(key, new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        return new Listener(key, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), Plaintext.TLS);
     }
 
     public static Address address(String host, int port) {
@@ -226,7 +228,8 @@ public final class TestedDoor implements AutoCloseable {
                 6,
                 StateAgreement.NONE,
                 1,
-                2);
+                2,
+                TlsStatus.OFF);
     }
 
     /** A barrier that has confirmed this moment's view, unless a test set another. */

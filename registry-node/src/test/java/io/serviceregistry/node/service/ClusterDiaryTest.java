@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.service.ClusterEvent.Kind;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.tls.TlsStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -150,6 +151,7 @@ class ClusterDiaryTest {
                 0,
                 StateAgreement.NONE,
                 1,
-                1);
+                1,
+                TlsStatus.OFF);
     }
 }

@@ -8,7 +8,9 @@ import com.linecorp.armeria.server.ServerBuilder;
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.http.HttpRoutes;
+import io.serviceregistry.node.http.MemberOrigins;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -51,16 +53,18 @@ public final class UiRoutes implements HttpRoutes {
             "lib/preact/LICENSE");
 
     private final Cluster cluster;
+    private final TlsMode mode;
 
     /** The pages of a node of this cluster: they may read from its members as they are, and from nowhere else. */
-    public UiRoutes(Cluster cluster) {
+    public UiRoutes(Cluster cluster, TlsMode mode) {
         this.cluster = cluster;
+        this.mode = mode;
     }
 
     @Override
     public void addTo(ServerBuilder server) {
         for (String path : FILES) {
-            HttpService service = UiFile.read(path).service(() -> contentSecurityPolicy(cluster));
+            HttpService service = UiFile.read(path).service(this::contentSecurityPolicy);
             server.service("exact:" + ROOT + path, service);
             if (path.equals(INDEX)) {
                 server.service("exact:" + ROOT, service);
@@ -76,12 +80,13 @@ public final class UiRoutes implements HttpRoutes {
                 .build());
     }
 
-    static String contentSecurityPolicy(Cluster cluster) {
+    private String contentSecurityPolicy() {
         String members = cluster.members().stream()
                 .map(Member::http)
                 .flatMap(Optional::stream)
                 .filter(UiRoutes::canBeInAPolicy)
-                .map(address -> " http://" + address)
+                .flatMap(address -> MemberOrigins.of(address, mode))
+                .map(origin -> " " + origin)
                 .collect(Collectors.joining());
         return "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'" + members
                 + "; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"

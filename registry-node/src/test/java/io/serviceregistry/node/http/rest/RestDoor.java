@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.http.BrowserRules;
 import io.serviceregistry.node.http.Clusters;
@@ -40,7 +41,7 @@ final class RestDoor implements AutoCloseable {
         server = new HttpServer(
                 TestedDoor.loopback("cluster.members[0].http", 0),
                 List.of(
-                        new BrowserRules(Clusters.at(MEMBER)),
+                        new BrowserRules(Clusters.at(MEMBER), TlsMode.OFF),
                         new PacedAnswers(door.answers),
                         new RestRoutes(
                                 new DirectCalls(door.services, MAX_BYTES), "local", Runnable::run, new Random(1))),

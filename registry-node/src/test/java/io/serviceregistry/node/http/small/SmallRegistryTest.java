@@ -3,6 +3,7 @@ package io.serviceregistry.node.http.small;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
@@ -144,7 +145,7 @@ class SmallRegistryTest {
             HttpRoutes small =
                     new SmallRegistryRoutes(door.registrations(), door.discovery(), door::status, new Random(1));
             try (HttpDoor guarded = HttpDoor.open(made -> server -> {
-                new BrowserRules(Clusters.at("127.0.0.2:7501")).addTo(server);
+                new BrowserRules(Clusters.at("127.0.0.2:7501"), TlsMode.OFF).addTo(server);
                 small.addTo(server);
             })) {
                 HttpResponse<String> answer = guarded.send(guarded.request("/register")

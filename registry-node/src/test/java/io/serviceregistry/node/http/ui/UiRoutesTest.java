@@ -2,6 +2,7 @@ package io.serviceregistry.node.http.ui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.http.Clusters;
 import io.serviceregistry.node.http.HttpDoor;
 import java.io.BufferedReader;
@@ -38,7 +39,8 @@ class UiRoutesTest {
     void open() throws Exception {
         // A policy cannot name an IPv6 address, and no host has an underscore.
         door = HttpDoor.open(unused -> new UiRoutes(
-                Clusters.at("127.0.0.1:7501", "registry-2.example.com:7501", "[fd00::3]:7501", "a_b:7501")));
+                Clusters.at("127.0.0.1:7501", "registry-2.example.com:7501", "[fd00::3]:7501", "a_b:7501"),
+                TlsMode.OFF));
     }
 
     @AfterAll

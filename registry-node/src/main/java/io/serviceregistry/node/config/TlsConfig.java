@@ -1,0 +1,44 @@
+package io.serviceregistry.node.config;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * TLS on all ports of a node. All files are PEM.
+ *
+ * @param cert the node's certificate, and behind it those between it and a root
+ * @param ca the roots that vouch for clients, and for nodes unless {@code nodesCa} is there
+ * @param reloadEvery how often the files are read
+ * @param connectionAge when connections of gRPC and Raft end: one that is open keeps the certificates that it began with
+ */
+public record TlsConfig(
+        TlsMode mode,
+        Optional<Path> cert,
+        Optional<Path> key,
+        Optional<Path> ca,
+        Optional<Path> nodesCa,
+        Duration reloadEvery,
+        Duration connectionAge) {
+    public static final String CERT = "tls.cert";
+    public static final String KEY = "tls.key";
+    public static final String CA = "tls.ca";
+    public static final String NODES_CA = "tls.nodes-ca";
+
+    public TlsConfig {
+        require(mode, CERT, cert);
+        require(mode, KEY, key);
+        require(mode, CA, ca);
+        Range.check("tls.reload-every", reloadEvery, "100ms", "1h");
+        Range.check("tls.connection-age", connectionAge, "5s", "24h");
+    }
+
+    private static void require(TlsMode mode, String key, Optional<Path> file) {
+        if (mode.takesTls() && file.isEmpty()) {
+            throw new ConfigException(
+                    key,
+                    key + " is missing, and tls.mode is " + mode.word() + ": set it in the file or as "
+                            + ConfigKeys.variable(key));
+        }
+    }
+}

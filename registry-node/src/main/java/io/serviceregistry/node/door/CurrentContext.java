@@ -1,0 +1,82 @@
+package io.serviceregistry.node.door;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.serviceregistry.node.tls.Tls;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSessionContext;
+
+/** Netty's TLS with the material of the moment: gRPC is given a context once, and asks it for an engine with each connection. */
+public final class CurrentContext extends SslContext {
+    private final Supplier<SslContext> current;
+
+    private CurrentContext(Supplier<SSLContext> material, boolean dials, ClientAuth certificate, String... protocols) {
+        this.current = () -> new JdkSslContext(
+                material.get(),
+                dials,
+                Http2SecurityUtil.CIPHERS,
+                SupportedCipherSuiteFilter.INSTANCE,
+                new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                        protocols),
+                certificate,
+                Tls.VERSIONS.toArray(String[]::new),
+                false);
+    }
+
+    /** Takes a client's certificate and needs none; {@code protocols} are names of ALPN, the preferred one first. */
+    public static SslContext forClients(Tls tls, String... protocols) {
+        return new CurrentContext(tls::forClients, false, ClientAuth.OPTIONAL, protocols);
+    }
+
+    /** Takes nodes of the cluster alone. */
+    public static SslContext forNodes(Tls tls) {
+        return new CurrentContext(tls::forNodes, false, ClientAuth.REQUIRE, "h2");
+    }
+
+    /** Dials the node whose id is the channel's authority. */
+    public static SslContext toNodes(Tls tls) {
+        return new CurrentContext(tls::forNodes, true, ClientAuth.NONE, "h2");
+    }
+
+    @Override
+    public boolean isClient() {
+        return current.get().isClient();
+    }
+
+    @Override
+    public List<String> cipherSuites() {
+        return current.get().cipherSuites();
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // abstract all the same, and gRPC asks it for "h2"
+    public io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
+        return current.get().applicationProtocolNegotiator();
+    }
+
+    @Override
+    public SSLSessionContext sessionContext() {
+        return current.get().sessionContext();
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator alloc) {
+        return current.get().newEngine(alloc);
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator alloc, String host, int port) {
+        return current.get().newEngine(alloc, host, port);
+    }
+}

@@ -1,0 +1,88 @@
+package io.serviceregistry.node.door;
+
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.ProtocolNegotiationEvent;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.AsciiString;
+import io.serviceregistry.node.tls.Tls;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has a server of gRPC speak what {@code tls.mode} says. gRPC calls its negotiators internal, and has no other way to take TLS and
+ * plaintext at one port; {@code TlsPortsClusterTest} notices when they change.
+ */
+public final class GrpcTls implements ProtocolNegotiator {
+    private final ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
+    private final ProtocolNegotiator secure;
+    private final Tls tls;
+
+    private GrpcTls(Tls tls, SslContext context) {
+        this.tls = tls;
+        this.secure = InternalProtocolNegotiators.serverTls(context);
+    }
+
+    /** A server at this listener; {@code around} may put something of its own before the negotiation. */
+    public static NettyServerBuilder server(
+            Listener listener, SslContext context, UnaryOperator<ProtocolNegotiator> around) {
+        Tls tls = listener.tls();
+        ProtocolNegotiator negotiator = around.apply(
+                tls.mode().takesTls() ? new GrpcTls(tls, context) : InternalProtocolNegotiators.serverPlaintext());
+        NettyServerBuilder server =
+                NettyServerBuilder.forAddress(listener.address()).protocolNegotiator(negotiator);
+        if (!tls.mode().takesTls()) {
+            return server;
+        }
+        return server.maxConnectionAge(tls.connectionAge().toNanos(), TimeUnit.NANOSECONDS)
+                .maxConnectionAgeGrace(tls.connectionGrace().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public AsciiString scheme() {
+        return secure.scheme();
+    }
+
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
+        return new Choice(http2);
+    }
+
+    @Override
+    public void close() {
+        secure.close();
+        plain.close();
+    }
+
+    private final class Choice extends FirstByte {
+        private final GrpcHttp2ConnectionHandler http2;
+        private @Nullable Object begun;
+
+        Choice(GrpcHttp2ConnectionHandler http2) {
+            super(tls.handshakes());
+            this.http2 = http2;
+        }
+
+        /** gRPC begins the negotiation before any byte has come; who goes on with it is not known yet. */
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof ProtocolNegotiationEvent) {
+                begun = event;
+            } else {
+                ctx.fireUserEventTriggered(event);
+            }
+        }
+
+        @Override
+        protected void goOn(ChannelHandlerContext ctx, boolean encrypted) {
+            ctx.pipeline().addAfter(ctx.name(), null, (encrypted ? secure : plain).newHandler(http2));
+            ctx.fireUserEventTriggered(Objects.requireNonNull(begun));
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.serviceregistry.node.peer;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.serviceregistry.node.tls.Tls;
+import io.serviceregistry.proto.peer.v1.Origin;
+import java.util.Optional;
+import javax.net.ssl.SSLSession;
+
+/** Refuses a request that is not from the node whose certificate the connection has. One without an {@link Origin} is from nobody. */
+final class OriginGuard implements ServerInterceptor {
+    private final Tls tls;
+
+    OriginGuard(Tls tls) {
+        this.tls = tls;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (!tls.mode().takesTls()) {
+            return next.startCall(call, headers);
+        }
+        SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            private Optional<String> forgery = Optional.empty();
+
+            @Override
+            public void onMessage(Q request) {
+                if (forgery.isEmpty()) {
+                    forgery = tls.findForgery(session, sender((Message) request));
+                    forgery.map(Status.PERMISSION_DENIED::withDescription)
+                            .ifPresentOrElse(
+                                    refusal -> call.close(refusal, new Metadata()), () -> super.onMessage(request));
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (forgery.isEmpty()) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    private static String sender(Message request) {
+        FieldDescriptor field = request.getDescriptorForType().findFieldByName("origin");
+        return field != null && request.getField(field) instanceof Origin origin ? origin.getNodeId() : "";
+    }
+}

@@ -1,0 +1,79 @@
+package io.serviceregistry.node.raft;
+
+import io.serviceregistry.node.tls.Tls;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSessionContext;
+import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2SecurityUtil;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
+
+/**
+ * TLS between nodes with the material of the moment, where Ratis' own settings would keep that of the start. The twin of {@code
+ * door.CurrentContext}: the Netty inside Ratis has no type in common with ours.
+ */
+final class RaftContext extends SslContext {
+    private final Supplier<SslContext> current;
+
+    private RaftContext(Tls tls, boolean dials) {
+        this.current = () -> new JdkSslContext(
+                tls.forNodes(),
+                dials,
+                Http2SecurityUtil.CIPHERS,
+                SupportedCipherSuiteFilter.INSTANCE,
+                new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                        "h2"),
+                ClientAuth.REQUIRE,
+                Tls.VERSIONS.toArray(String[]::new),
+                false);
+    }
+
+    static SslContext forNodes(Tls tls) {
+        return new RaftContext(tls, false);
+    }
+
+    /** The host of its engines is the member's id: {@link MemberResolver#getServiceAuthority}. */
+    static SslContext toNodes(Tls tls) {
+        return new RaftContext(tls, true);
+    }
+
+    @Override
+    public boolean isClient() {
+        return current.get().isClient();
+    }
+
+    @Override
+    public List<String> cipherSuites() {
+        return current.get().cipherSuites();
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // abstract all the same, and gRPC asks it for "h2"
+    public org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolNegotiator
+            applicationProtocolNegotiator() {
+        return current.get().applicationProtocolNegotiator();
+    }
+
+    @Override
+    public SSLSessionContext sessionContext() {
+        return current.get().sessionContext();
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator alloc) {
+        return current.get().newEngine(alloc);
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator alloc, String host, int port) {
+        return current.get().newEngine(alloc, host, port);
+    }
+}

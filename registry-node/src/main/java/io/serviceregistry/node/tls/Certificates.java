@@ -1,0 +1,65 @@
+package io.serviceregistry.node.tls;
+
+import io.serviceregistry.node.config.TlsConfig;
+import io.serviceregistry.node.time.Clock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The material of the last files that were good. One thread {@linkplain #look looks}, and may block; any may ask. */
+final class Certificates {
+    private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
+
+    private final TlsConfig config;
+    private final NodeNames names;
+    private final String nodeId;
+    private final Handshakes handshakes;
+    private final Clock clock;
+
+    private volatile TlsMaterial material;
+    private TlsFiles files;
+    private long madeAtNanos;
+    private String complaint = "";
+
+    Certificates(TlsConfig config, NodeNames names, String nodeId, Handshakes handshakes, Clock clock)
+            throws UnusableFilesException {
+        this.config = config;
+        this.names = names;
+        this.nodeId = nodeId;
+        this.handshakes = handshakes;
+        this.clock = clock;
+        TlsFiles first = TlsFiles.read(config);
+        first.check(names, nodeId);
+        use(first);
+    }
+
+    TlsMaterial current() {
+        return material;
+    }
+
+    void look() {
+        try {
+            // Who resumes often enough never shows a certificate again, and would outlive its end.
+            if (clock.monotonicNanos() - madeAtNanos >= config.connectionAge().toNanos()) {
+                use(files);
+            }
+            TlsFiles found = TlsFiles.read(config);
+            if (!found.equals(files)) {
+                found.check(names, nodeId);
+                use(found);
+                LOG.info("New files of TLS are in use; the certificate is valid until {}", material.expiresAt());
+            }
+            complaint = "";
+        } catch (UnusableFilesException e) {
+            if (!complaint.equals(e.getMessage())) {
+                complaint = String.valueOf(e.getMessage());
+                LOG.warn("The former files of TLS stay in use: {}", complaint);
+            }
+        }
+    }
+
+    private void use(TlsFiles good) throws UnusableFilesException {
+        material = good.toMaterial(names, handshakes);
+        files = good;
+        madeAtNanos = clock.monotonicNanos();
+    }
+}

@@ -1,0 +1,74 @@
+package io.serviceregistry.node.tls;
+
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.config.TlsMode;
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What became of the beginnings of connections. Strangers cause failures at will, so few are logged and all are counted. Thread-safe. */
+public final class Handshakes {
+    /** For the first byte of a connection; Netty gives the handshake as much again. */
+    public static final Duration FIRST_BYTE_WITHIN = Duration.ofSeconds(10);
+
+    /** The first byte of TLS: a record of the handshake (RFC 8446, 5.1). No HTTP begins with it. */
+    public static final byte FIRST_BYTE = 22;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Handshakes.class);
+    private static final long LOG_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final int MAX_REASON = 300;
+
+    private final TlsMode mode;
+    private final Clock clock;
+    private final LongAdder failed = new LongAdder();
+    private final LongAdder plaintext = new LongAdder();
+    private final AtomicLong quietUntilNanos;
+
+    Handshakes(TlsMode mode, Clock clock) {
+        this.mode = mode;
+        this.clock = clock;
+        this.quietUntilNanos = new AtomicLong(clock.monotonicNanos());
+    }
+
+    /** Whether a connection that has begun in plaintext may go on. */
+    public boolean admitPlaintext(String connection) {
+        if (mode.takesPlaintext()) {
+            plaintext.increment();
+        } else {
+            note(connection, "it speaks plaintext, and tls.mode is required");
+        }
+        return mode.takesPlaintext();
+    }
+
+    /** A handshake has failed, at either end. */
+    public void failed(String connection, Throwable why) {
+        note(connection, Objects.requireNonNullElse(why.getMessage(), "it was closed in the handshake"));
+    }
+
+    /** How many have failed or were refused. */
+    public long failures() {
+        return failed.sum();
+    }
+
+    /** How many came in plaintext where they could have come by TLS. */
+    public long inPlaintext() {
+        return plaintext.sum();
+    }
+
+    private void note(String connection, String reason) {
+        failed.increment();
+        long nowNanos = clock.monotonicNanos();
+        long untilNanos = quietUntilNanos.get();
+        if (nowNanos - untilNanos >= 0 && quietUntilNanos.compareAndSet(untilNanos, nowNanos + LOG_EVERY_NANOS)) {
+            LOG.warn(
+                    "No TLS on the connection {}: {} ({} such so far)",
+                    connection,
+                    Quoted.message(reason.substring(0, Math.min(reason.length(), MAX_REASON))),
+                    failed.sum());
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.serviceregistry.node.tls;
+
+import io.serviceregistry.node.config.ClusterConfig;
+import io.serviceregistry.node.config.Quoted;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Which node of a cluster a certificate is of: its one URI is {@code spiffe://CLUSTER/node/NODE}. A URI cannot be mistaken for the
+ * host name of a workload, so the same authority may vouch for both.
+ */
+record NodeNames(String clusterId) {
+    /** Its number among the kinds of names (RFC 5280, 4.2.1.6). */
+    private static final Integer URI_NAME = 6;
+
+    String uriOf(String nodeId) {
+        return "spiffe://" + clusterId + "/node/" + nodeId;
+    }
+
+    Optional<String> findNode(X509Certificate certificate) {
+        List<String> uris = uris(certificate);
+        String prefix = uriOf("");
+        return uris.size() == 1 && uris.get(0).startsWith(prefix)
+                ? Optional.of(uris.get(0).substring(prefix.length())).filter(ClusterConfig::isId)
+                : Optional.empty();
+    }
+
+    /** Whom it names, for a message. */
+    static String describe(X509Certificate certificate) {
+        List<String> uris = uris(certificate);
+        return uris.size() == 1 ? Quoted.of(uris.get(0)) : uris.size() + " URIs";
+    }
+
+    private static List<String> uris(X509Certificate certificate) {
+        try {
+            return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .filter(name -> URI_NAME.equals(name.get(0)))
+                    .map(name -> String.valueOf(name.get(1)))
+                    .toList();
+        } catch (CertificateParsingException e) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.serviceregistry.node.tls;
+
+import io.serviceregistry.node.config.ConfigException;
+import io.serviceregistry.node.config.TextFile;
+import io.serviceregistry.node.config.TlsConfig;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Certificates and private keys as text (RFC 7468), in the forms that OpenSSL, cert-manager and Vault write. What stands between
+ * the blocks means nothing, so one file may have both.
+ *
+ * @param key the key of the configuration that names the file
+ */
+record PemFile(String key, Path path, String text) {
+    private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
+
+    static PemFile read(String key, Path path) throws UnusableFilesException {
+        try {
+            return new PemFile(key, path, TextFile.read(path));
+        } catch (ConfigException e) {
+            throw new UnusableFilesException(
+                    key, path, "is no PEM text (DER and PKCS #12 are not read): " + e.getMessage());
+        } catch (NoSuchFileException e) {
+            throw new UnusableFilesException(key, path, "is not there");
+        } catch (IOException e) {
+            throw new UnusableFilesException(
+                    key, path, "cannot be read (" + e.getClass().getSimpleName() + ": " + e.getMessage() + ')');
+        }
+    }
+
+    /** At least one, in the order of the file. */
+    List<X509Certificate> certificates() throws UnusableFilesException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Block block : blocks("CERTIFICATE")) {
+            try {
+                certificates.add((X509Certificate) CertificateFactory.getInstance("X.509")
+                        .generateCertificate(new ByteArrayInputStream(block.bytes())));
+            } catch (CertificateException | RuntimeException e) {
+                throw unusable("is damaged in certificate " + (certificates.size() + 1));
+            }
+        }
+        return certificates;
+    }
+
+    /** The first private key, which must be the other half of this one. */
+    PrivateKey privateKeyOf(PublicKey certified) throws UnusableFilesException {
+        Block block = blocks("PRIVATE KEY").get(0);
+        if (block.label().startsWith("ENCRYPTED") || block.body().contains("Proc-Type:")) {
+            throw unusable("is encrypted (expected: a key without a password, in a file for the node alone)");
+        }
+        try {
+            byte[] pkcs8 =
+                    block.label().equals("PRIVATE KEY") ? block.bytes() : PrivateKeys.toPkcs8(block.bytes(), certified);
+            return PrivateKeys.otherHalf(pkcs8, certified);
+        } catch (GeneralSecurityException | RuntimeException e) {
+            throw unusable("is not the key of the first certificate in " + TlsConfig.CERT
+                    + " (expected: its key, by RSA, EC or Ed25519)");
+        }
+    }
+
+    UnusableFilesException unusable(String what) {
+        return new UnusableFilesException(key, path, what);
+    }
+
+    private List<Block> blocks(String kind) throws UnusableFilesException {
+        List<Block> blocks = new ArrayList<>();
+        Matcher begin = BEGIN.matcher(text);
+        int end = 0;
+        while (begin.find(end)) {
+            String label = begin.group(1);
+            end = text.indexOf("-----END " + label + "-----", begin.end());
+            if (end < 0) {
+                throw unusable("is cut off: a " + label + " has no end");
+            }
+            if (label.endsWith(kind)) {
+                blocks.add(new Block(label, text.substring(begin.end(), end)));
+            }
+        }
+        if (blocks.isEmpty()) {
+            throw unusable(
+                    "has no " + kind.toLowerCase(Locale.ROOT) + " (expected: a line -----BEGIN " + kind + "-----)");
+        }
+        return blocks;
+    }
+
+    /** Without the text, which may be a secret. */
+    @Override
+    public String toString() {
+        return key + ": " + path;
+    }
+
+    private record Block(String label, String body) {
+        byte[] bytes() {
+            return Base64.getDecoder().decode(body.replaceAll("[\\s\\h]", ""));
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.serviceregistry.node.tls;
+
+import io.serviceregistry.node.config.TlsConfig;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/** The files of a node as they were at one look. Equal when their texts are: times of files say nothing behind links that are swapped. */
+record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
+    /** The key exchange of TLS 1.3, as the JDK names it to trust managers. */
+    private static final String KEY_EXCHANGE = "UNKNOWN";
+
+    /** Of a store that is never written. */
+    private static final char[] NO_PASSWORD = {};
+
+    static TlsFiles read(TlsConfig config) throws UnusableFilesException {
+        PemFile ca = PemFile.read(TlsConfig.CA, config.ca().orElseThrow());
+        return new TlsFiles(
+                PemFile.read(TlsConfig.CERT, config.cert().orElseThrow()),
+                PemFile.read(TlsConfig.KEY, config.key().orElseThrow()),
+                ca,
+                config.nodesCa().isPresent()
+                        ? PemFile.read(TlsConfig.NODES_CA, config.nodesCa().get())
+                        : ca);
+    }
+
+    /** Refuses files with which other nodes, given the same roots, would refuse this one. */
+    void check(NodeNames names, String nodeId) throws UnusableFilesException {
+        X509Certificate[] chain = chain();
+        if (!names.findNode(chain[0]).equals(Optional.of(nodeId))) {
+            throw cert.unusable("names " + NodeNames.describe(chain[0]) + " (expected: the one URI "
+                    + names.uriOf(nodeId) + " in the first certificate)");
+        }
+        for (X509Certificate each : chain) {
+            try {
+                each.checkValidity();
+            } catch (CertificateException e) {
+                throw cert.unusable("is valid from " + each.getNotBefore().toInstant() + " to "
+                        + each.getNotAfter().toInstant() + " (expected: valid now, by this machine's clock)");
+            }
+        }
+        try {
+            X509TrustManager roots = trust(nodesCa);
+            roots.checkServerTrusted(chain, KEY_EXCHANGE);
+            roots.checkClientTrusted(chain, KEY_EXCHANGE);
+        } catch (GeneralSecurityException | IOException | RuntimeException e) {
+            throw cert.unusable("is not trusted (expected: a chain to a root in " + nodesCa.key()
+                    + ", for serverAuth and clientAuth): " + e.getMessage());
+        }
+    }
+
+    /** New contexts, which know no session. */
+    TlsMaterial toMaterial(NodeNames names, Handshakes handshakes) throws UnusableFilesException {
+        X509Certificate[] chain = chain();
+        try {
+            KeyStore own = emptyStore();
+            own.setKeyEntry("node", key.privateKeyOf(chain[0].getPublicKey()), NO_PASSWORD, chain);
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(own, NO_PASSWORD);
+            return new TlsMaterial(
+                    context(keys, new NodeTrust(trust(nodesCa), names, handshakes)),
+                    context(keys, trust(ca)),
+                    Stream.of(chain)
+                            .map(each -> each.getNotAfter().toInstant())
+                            .min(Comparator.naturalOrder())
+                            .orElseThrow());
+        } catch (GeneralSecurityException | IOException | RuntimeException e) {
+            throw cert.unusable("cannot be used: " + e.getMessage());
+        }
+    }
+
+    private X509Certificate[] chain() throws UnusableFilesException {
+        return cert.certificates().toArray(X509Certificate[]::new);
+    }
+
+    private static SSLContext context(KeyManagerFactory keys, TrustManager trust) throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), new TrustManager[] {trust}, null);
+        return context;
+    }
+
+    private static X509TrustManager trust(PemFile roots)
+            throws GeneralSecurityException, IOException, UnusableFilesException {
+        KeyStore store = emptyStore();
+        for (X509Certificate root : roots.certificates()) {
+            store.setCertificateEntry("root-" + store.size(), root);
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        return (X509TrustManager) trust.getTrustManagers()[0];
+    }
+
+    /** PKCS #12 would spend ten thousand rounds on hiding a key that never leaves the memory. */
+    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        return store;
+    }
+}

@@ -1,0 +1,87 @@
+package io.serviceregistry.node.boot;
+
+import io.grpc.ManagedChannel;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.pkitesting.X509Bundle;
+import io.serviceregistry.node.testkit.Authority;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
+import java.security.KeyStore;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Somebody who comes to the ports of nodes on loopback by TLS, and keeps his sessions. All four ports speak HTTP/2. */
+final class Visitor {
+    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int SETTINGS = 4;
+    private static final int FRAME_HEADER_BYTES = 9;
+    private static final byte[] GREETING =
+            "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.US_ASCII);
+
+    private final KeyManager[] keys;
+    private final TrustManager[] roots;
+    private final SSLContext context = SSLContext.getInstance("TLS");
+
+    Visitor(@Nullable X509Bundle own, Authority... trusted) throws Exception {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        for (Authority authority : trusted) {
+            store.setCertificateEntry("root-" + store.size(), authority.root().getCertificate());
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        this.roots = trust.getTrustManagers();
+        this.keys = own == null ? new KeyManager[0] : own.toKeyManagerFactory().getKeyManagers();
+        context.init(keys, roots, null);
+    }
+
+    /** By TLS 1.3 a client thinks the handshake done before it is judged: only an answer says that he is in. */
+    boolean getsIn(int port, String version) throws IOException {
+        try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setProtocols(new String[] {version});
+            parameters.setApplicationProtocols(new String[] {"h2"});
+            socket.setSSLParameters(parameters);
+            return isGreeted(socket);
+        }
+    }
+
+    static boolean getsInByPlaintext(int port) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            return isGreeted(socket);
+        }
+    }
+
+    ManagedChannel channel(int port) {
+        TlsChannelCredentials.Builder credentials =
+                TlsChannelCredentials.newBuilder().trustManager(roots);
+        return NettyChannelBuilder.forAddress(
+                        "127.0.0.1", port, (keys.length == 0 ? credentials : credentials.keyManager(keys)).build())
+                .build();
+    }
+
+    HttpClient http(HttpClient.Version version) {
+        return HttpClient.newBuilder().sslContext(context).version(version).build();
+    }
+
+    private static boolean isGreeted(Socket socket) throws IOException {
+        socket.setSoTimeout(PATIENCE_MILLIS);
+        try {
+            socket.getOutputStream().write(GREETING);
+            byte[] header = socket.getInputStream().readNBytes(FRAME_HEADER_BYTES);
+            return header.length == FRAME_HEADER_BYTES && header[3] == SETTINGS;
+        } catch (SSLException | SocketException e) {
+            return false;
+        }
+    }
+}

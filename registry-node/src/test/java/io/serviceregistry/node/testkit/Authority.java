@@ -1,0 +1,56 @@
+package io.serviceregistry.node.testkit;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Issues certificates for 127.0.0.1 and localhost, in memory. All authorities have the same name, and each has a key of its own. */
+public final class Authority {
+    private final X509Bundle own;
+
+    public Authority() throws Exception {
+        this(valid().subject("CN=authority").setIsCertificateAuthority(true).buildSelfSigned());
+    }
+
+    private Authority(X509Bundle own) {
+        this.own = own;
+    }
+
+    /** One that this one vouches for. */
+    public Authority below() throws Exception {
+        return new Authority(issue(valid().subject("CN=below").setIsCertificateAuthority(true)));
+    }
+
+    public X509Bundle root() {
+        return own;
+    }
+
+    public X509Bundle node(String clusterId, String nodeId) throws Exception {
+        return issue(request("spiffe://" + clusterId + "/node/" + nodeId));
+    }
+
+    public X509Bundle issue(CertificateBuilder request) throws Exception {
+        return request.buildIssuedBy(own);
+    }
+
+    /** For a server and client with these names; a test may spoil it. */
+    public static CertificateBuilder request(String... uris) throws Exception {
+        CertificateBuilder request = valid().subject("CN=leaf")
+                .addSanDnsName("localhost")
+                .addSanIpAddress("127.0.0.1")
+                .addExtendedKeyUsageServerAuth()
+                .addExtendedKeyUsageClientAuth();
+        for (String uri : uris) {
+            request.addSanUriName(uri);
+        }
+        return request;
+    }
+
+    private static CertificateBuilder valid() {
+        return new CertificateBuilder()
+                .ecp256()
+                .notBefore(Instant.now().minus(Duration.ofDays(1)))
+                .notAfter(Instant.now().plus(Duration.ofDays(30)));
+    }
+}
