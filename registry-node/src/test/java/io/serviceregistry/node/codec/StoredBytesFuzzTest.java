@@ -1,0 +1,63 @@
+package io.serviceregistry.node.codec;
+
+import io.serviceregistry.node.testkit.Fuzz;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a node has stored is read or called damaged, also where the damage has got past a checksum. */
+class StoredBytesFuzzTest {
+    private static final int DIGEST_BYTES = 32;
+    private static final int FOOTER_BYTES = Long.BYTES + DIGEST_BYTES + Long.BYTES;
+    private static final Path BACKUP = Path.of("src/test/resources/released/bcf0713/registry.backup");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"entry-v1.hex", "entry-level2.hex"})
+    void entries(String golden) {
+        Fuzz.bytes(
+                getClass(),
+                new HexFile(golden).goldenBytes(),
+                CorruptLogException.class,
+                bytes -> EntryCodec.decode(ByteBuffer.wrap(bytes)));
+    }
+
+    @Test
+    void snapshots() throws IOException {
+        ByteArrayOutputStream good = new ByteArrayOutputStream();
+        ImageCodec.write(BackupFile.read(BACKUP).image(), "test", good);
+
+        Fuzz.bytes(
+                getClass(),
+                good.toByteArray(),
+                CorruptSnapshotException.class,
+                bytes -> ImageCodec.read(new ByteArrayInputStream(bytes), "test"));
+    }
+
+    @Test
+    void backups(@TempDir Path directory) throws IOException {
+        byte[] good = Files.readAllBytes(BACKUP);
+
+        Fuzz.bytes(
+                getClass(),
+                Arrays.copyOf(good, good.length - FOOTER_BYTES),
+                CorruptSnapshotException.class,
+                content -> {
+                    ByteBuffer sealed = ByteBuffer.allocate(content.length + FOOTER_BYTES)
+                            .put(content)
+                            .putLong(content.length);
+                    sealed.put(MessageDigest.getInstance("SHA-256")
+                            .digest(Arrays.copyOf(sealed.array(), sealed.position())));
+                    sealed.put(good, 0, Long.BYTES);
+                    BackupFile.read(Files.write(directory.resolve("backup"), sealed.array()));
+                });
+    }
+}
