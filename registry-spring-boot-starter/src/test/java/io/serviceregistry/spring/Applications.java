@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.http.client.ReactorResourceFactory;
 
 /** Applications of a test, at free ports of the loopback address, and calls to them. */
 final class Applications {
@@ -32,7 +34,17 @@ final class Applications {
                         Stream.of(properties))
                 .map(each -> "--" + each)
                 .toArray(String[]::new);
-        return new SpringApplicationBuilder(application).run(arguments);
+        return new SpringApplicationBuilder(application)
+                .initializers((GenericApplicationContext context) ->
+                        context.registerBean(ReactorResourceFactory.class, Applications::ownConnections))
+                .run(arguments);
+    }
+
+    /** By default all applications of a JVM share Reactor Netty's connections, and the first that ends closes them under the others. */
+    private static ReactorResourceFactory ownConnections() {
+        ReactorResourceFactory resources = new ReactorResourceFactory();
+        resources.setUseGlobalResources(false);
+        return resources;
     }
 
     /** Where one takes calls. */
