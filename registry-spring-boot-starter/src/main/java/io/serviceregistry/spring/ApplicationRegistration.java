@@ -11,8 +11,10 @@ import io.serviceregistry.spring.ServiceRegistryProperties.Registering;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.availability.ApplicationAvailability;
@@ -20,7 +22,8 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
@@ -36,32 +39,37 @@ import org.springframework.core.annotation.Order;
  * context begins to close                   DRAINING; everything goes on until callers have heard
  *   web server stops, in flight calls end   (Spring Boot's graceful shutdown)
  * beans are destroyed                       deregistered
+ * context is stopped, and not closed        DRAINING, then deregistered; registered again when it is started
  * </pre>
  *
  * <p>The events are the same in all versions of Spring Boot. Called by whoever publishes them, one after the other.
  */
-final class ApplicationRegistration implements DisposableBean {
-
-    private static final Duration TO_BE_KNOWN = Duration.ofSeconds(5); // no longer: the registry may be away
+final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
 
     private final RegistryClient client;
     private final SelfDescription description;
     private final Registering properties;
     private final ApplicationAvailability availability;
-    private final ApplicationContext context;
+    private final ConfigurableApplicationContext context;
+    private final Duration toBeKnown;
+    private final AtomicBoolean wasReady = new AtomicBoolean();
+    private volatile boolean stopped;
     private volatile @Nullable Registration registration;
 
+    /** @param toBeKnown the longest wait until the registry knows of a status */
     ApplicationRegistration(
             RegistryClient client,
             SelfDescription description,
             Registering properties,
             ApplicationAvailability availability,
-            ApplicationContext context) {
+            ConfigurableApplicationContext context,
+            Duration toBeKnown) {
         this.client = client;
         this.description = description;
         this.properties = properties;
         this.availability = availability;
         this.context = context;
+        this.toBeKnown = toBeKnown;
     }
 
     /** Where it stands; empty for an application without a web server, as in most tests. */
@@ -70,10 +78,16 @@ final class ApplicationRegistration implements DisposableBean {
     }
 
     @EventListener
-    void register(ContextRefreshedEvent event) {
-        // Set by Spring Boot when a web server has started, before this event.
+    void refreshed(ContextRefreshedEvent event) {
+        if (event.getApplicationContext() == context) {
+            register();
+        }
+    }
+
+    private void register() {
+        // Set by Spring Boot when a web server has started.
         int port = context.getEnvironment().getProperty("local.server.port", Integer.class, 0);
-        if (event.getApplicationContext() != context || port <= 0 || registration != null) {
+        if (port <= 0 || registration != null) {
             return;
         }
         boolean ready = availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC;
@@ -98,33 +112,72 @@ final class ApplicationRegistration implements DisposableBean {
 
     /**
      * First of all listeners, so that the application is ready for those who ask itself only when callers may know of it: whoever
-     * restarts instances one by one then stops the next.
+     * restarts instances one by one then stops the next. Later changes are not waited for: an event loop may publish them.
      */
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void report(AvailabilityChangeEvent<ReadinessState> event) {
         Registration told = registration;
-        if (told == null) {
+        // The context of a management port refuses traffic when it is closed, which is after the drain.
+        if (told == null || context.isClosed()) {
             return;
         }
-        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
-            tell(told, ReportedStatus.UP);
-        } else {
-            var unused = told.updateStatus(ReportedStatus.OUT_OF_SERVICE);
+        boolean ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+        Future<?> known = told.updateStatus(ready ? ReportedStatus.UP : ReportedStatus.OUT_OF_SERVICE);
+        if (ready && !wasReady.getAndSet(true)) {
+            await(known);
         }
     }
 
     /** First of all listeners, since others begin to stop what calls need, such as executors. */
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
-    void drain(ContextClosedEvent event) {
+    void closing(ContextClosedEvent event) {
+        if (event.getApplicationContext() == context) {
+            drain();
+        }
+    }
+
+    /** In the default phase, so before the web server stops. A context that closes has drained, and deregisters last. */
+    @Override
+    public void stop() {
+        if (!context.isClosed()) {
+            drain();
+            destroy();
+            registration = null;
+            stopped = true;
+        }
+    }
+
+    /** After the web server has started again, perhaps at another port. */
+    @Override
+    public void start() {
+        if (stopped) {
+            stopped = false;
+            register();
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return registration != null;
+    }
+
+    /** Asked by Spring 7, which pauses the contexts of tests: their web servers go on, and so does this. */
+    public boolean isPauseable() {
+        return false;
+    }
+
+    private void drain() {
         Registration leaving = registration;
-        if (event.getApplicationContext() != context
-                || leaving == null
-                || !(leaving.state() instanceof RegistrationState.Registered)) {
+        if (leaving == null) {
             return;
         }
-        tell(leaving, ReportedStatus.DRAINING);
+        Future<?> known = leaving.updateStatus(ReportedStatus.DRAINING);
+        if (!(leaving.state() instanceof RegistrationState.Registered)) {
+            return;
+        }
+        await(known);
         try {
             Thread.sleep(properties.drain().toMillis()); // callers hear of it, and are answered as ever
         } catch (InterruptedException e) {
@@ -133,9 +186,9 @@ final class ApplicationRegistration implements DisposableBean {
     }
 
     /** Waits until the registry knows, but not for long: it may be away, or want no more of this instance. */
-    private static void tell(Registration registration, ReportedStatus status) {
+    private void await(Future<?> known) {
         try {
-            registration.updateStatus(status).get(TO_BE_KNOWN.toMillis(), TimeUnit.MILLISECONDS);
+            known.get(toBeKnown.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             // The client goes on telling it, as soon as that is possible.
         } catch (InterruptedException e) {

@@ -1,13 +1,14 @@
 package io.serviceregistry.spring;
 
 import io.serviceregistry.client.RegistryClient;
+import java.time.Duration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** Registers the application; also obeys the property by which Spring Cloud turns this off for any registry. */
@@ -18,14 +19,17 @@ import org.springframework.context.annotation.Bean;
         matchIfMissing = true)
 class RegistrationAutoConfiguration {
 
+    private static final Duration TO_BE_KNOWN = Duration.ofSeconds(5); // no longer: the registry may be away
+
     @Bean
     ApplicationRegistration applicationRegistration(
             RegistryClient client,
             ServiceRegistryProperties properties,
             InetUtils inet,
             ApplicationAvailability availability,
-            ApplicationContext context) {
+            ConfigurableApplicationContext context) {
         SelfDescription description = new SelfDescription(properties, context.getEnvironment(), inet);
-        return new ApplicationRegistration(client, description, properties.registration(), availability, context);
+        return new ApplicationRegistration(
+                client, description, properties.registration(), availability, context, TO_BE_KNOWN);
     }
 }
