@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
@@ -91,10 +92,45 @@ class SelfDescriptionTest {
     }
 
     @Test
+    void aKeyWithoutAFileMeansHttpsToo() {
+        assertThat(actuator(8080, "server.ssl.key-store-type=PKCS11")).startsWith("https:");
+    }
+
+    @Test
+    void aManagementPortHasTheWebServersTlsUnlessItHasItsOwn() {
+        assertThat(actuator(9090, "server.ssl.bundle=web")).startsWith("https:");
+        assertThat(actuator(9090, "server.ssl.bundle=web", "management.server.ssl.enabled=false"))
+                .startsWith("http:");
+    }
+
+    @Test
+    void theActuatorIsNamedAtTheAddressThatReachesIt() {
+        assertThat(actuator(9090, "management.server.address=10.1.0.7")).isEqualTo("http://10.1.0.7:9090/actuator");
+        assertThat(actuator(8080, "serviceregistry.instance.port=443", "serviceregistry.instance.scheme=https"))
+                .isEqualTo("https://10.0.0.7:443/actuator");
+    }
+
+    @Test
+    void pathsAreReadAsSpringBootReadsThem() {
+        assertThat(actuator(8080, "server.servlet.context-path=/", "spring.mvc.servlet.path=/api/"))
+                .isEqualTo("http://10.0.0.7:8080/api/actuator");
+        assertThat(actuator(8080, "spring.webflux.base-path=api")).isEqualTo("http://10.0.0.7:8080/api/actuator");
+    }
+
+    @Test
     void anApplicationWithoutANameIsToldWhichPropertyItLacks() {
         assertThatThrownBy(() -> describe("server.address=10.0.0.7"))
                 .hasMessageContaining("spring.application.name")
                 .hasMessageContaining("serviceregistry.registration.enabled=false");
+    }
+
+    private static String actuator(int port, String... properties) {
+        Stream<String> server = Stream.of(
+                "spring.application.name=payment", "server.address=10.0.0.7", "local.management.port=" + port);
+        return describe(Stream.concat(server, Stream.of(properties)).toArray(String[]::new))
+                .endpoints()
+                .get(1)
+                .uri();
     }
 
     private static InstanceSpec describe(String... properties) {
