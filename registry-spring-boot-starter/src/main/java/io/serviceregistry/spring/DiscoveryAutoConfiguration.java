@@ -1,6 +1,7 @@
 package io.serviceregistry.spring;
 
 import io.serviceregistry.client.RegistryClient;
+import java.time.Duration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -11,6 +12,7 @@ import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -27,10 +29,19 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnDiscoveryEnabled
 class DiscoveryAutoConfiguration {
 
+    /** Each time costs one listing of the services, which a node answers by itself. */
+    private static final Duration ROUTES_PERIOD = Duration.ofSeconds(10);
+
     @Bean
     FollowedServices followedServices(RegistryClient client, ServiceRegistryProperties properties) {
         return new FollowedServices(
                 client, properties.namespace(), properties.discovery().cacheDirectory());
+    }
+
+    @Bean
+    @ConditionalOnProperty("spring.cloud.gateway.server.webflux.discovery.locator.enabled")
+    RouteRefresh registryRouteRefresh(ApplicationEventPublisher events) {
+        return new RouteRefresh(events, ROUTES_PERIOD);
     }
 
     /** Not in the way of the application's own cache manager. */

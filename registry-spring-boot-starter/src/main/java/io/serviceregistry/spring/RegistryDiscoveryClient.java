@@ -14,6 +14,12 @@ final class RegistryDiscoveryClient implements DiscoveryClient {
         this.services = services;
     }
 
+    /** Last: Spring Cloud asks no further source after one that fails, as this one may while the registry is away. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
     @Override
     public String description() {
         return "Service registry";

@@ -15,6 +15,12 @@ final class RegistryReactiveDiscoveryClient implements ReactiveDiscoveryClient {
         this.services = services;
     }
 
+    /** Last: Spring Cloud asks no further source after one that fails, as this one may while the registry is away. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
     @Override
     public String description() {
         return "Service registry";

@@ -1,5 +1,7 @@
 package io.serviceregistry.spring;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -15,11 +17,23 @@ final class SpringCloudDefaults implements ApplicationContextInitializer<Configu
     /** While the registry is away, a health check that lists its services would take 12 s, and then say DOWN. */
     private static final String LISTING_HEALTH = "spring.cloud.discovery.client.health-indicator.use-services-query";
 
+    /** The caller's own zone: without it the load balancer prefers none, and does not say so. */
+    private static final String ZONE = "spring.cloud.loadbalancer.zone";
+
+    /** With any of these off, instances come from another source, which may need the cache. */
+    private static final List<String> SWITCHES =
+            List.of("serviceregistry.enabled", "serviceregistry.discovery.enabled", "spring.cloud.discovery.enabled");
+
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         ConfigurableEnvironment environment = context.getEnvironment();
-        if (environment.getProperty("serviceregistry.enabled", Boolean.class, true)) {
-            Map<String, Object> defaults = Map.of(CACHE, "false", LISTING_HEALTH, "false");
+        if (SWITCHES.stream().allMatch(each -> environment.getProperty(each, Boolean.class, true))) {
+            Map<String, Object> defaults = new HashMap<>(Map.of(CACHE, "false", LISTING_HEALTH, "false"));
+            if (environment.containsProperty("serviceregistry.instance.zone")) {
+                defaults.put(ZONE, "${serviceregistry.instance.zone}");
+            }
+            // Being last is not enough: Spring Boot moves the application's default properties behind these.
+            defaults.keySet().removeIf(environment::containsProperty);
             environment.getPropertySources().addLast(new MapPropertySource("serviceregistry defaults", defaults));
         }
     }

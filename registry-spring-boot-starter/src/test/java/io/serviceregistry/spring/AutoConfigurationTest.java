@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.metrics.RegistryClientMetrics;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
@@ -88,6 +90,42 @@ class AutoConfigurationTest {
                 .withPropertyValues("spring.cloud.loadbalancer.cache.enabled=true")
                 .run(context -> assertThat(context.getBean(LoadBalancerCacheManager.class))
                         .isNotInstanceOf(NothingToCache.class));
+    }
+
+    @Test
+    void anotherSourceOfInstancesKeepsItsCache() {
+        application
+                .withPropertyValues("serviceregistry.discovery.enabled=false")
+                .run(context -> assertThat(context.getBean(LoadBalancerCacheManager.class))
+                        .isNotInstanceOf(NothingToCache.class));
+    }
+
+    @Test
+    void theDefaultPropertiesOfTheApplicationWin() {
+        try (var context = new SpringApplicationBuilder(UtilAutoConfiguration.class)
+                .web(WebApplicationType.NONE)
+                .properties(SpringCloudDefaults.CACHE + "=true")
+                .run()) {
+            assertThat(context.getEnvironment().getProperty(SpringCloudDefaults.CACHE))
+                    .isEqualTo("true");
+        }
+    }
+
+    @Test
+    void theLoadBalancerKnowsTheZoneOfTheApplication() {
+        application
+                .withPropertyValues("serviceregistry.instance.zone=eu-1")
+                .run(context -> assertThat(context.getEnvironment().getProperty("spring.cloud.loadbalancer.zone"))
+                        .isEqualTo("eu-1"));
+    }
+
+    @Test
+    void routesAreRefreshedOnlyWhereTheyAreMadeOfServices() {
+        application.run(context -> assertThat(context).doesNotHaveBean(RouteRefresh.class));
+        application
+                .withPropertyValues("spring.cloud.gateway.server.webflux.discovery.locator.enabled=true")
+                .run(context -> assertThat(context.getBean(RouteRefresh.class).isRunning())
+                        .isTrue());
     }
 
     @Test

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Two applications as people write them, and a real registry. */
@@ -78,6 +79,24 @@ class PaymentAndOrderTest {
             assertThatThrownBy(() -> Applications.start(PaymentApplication.class, "payment", nobody, required))
                     .hasMessageContaining("serviceregistry.registration.required-within")
                     .hasMessageContaining("is not registered after PT0.1S");
+        }
+    }
+
+    @Test
+    void fixedInstancesAreFoundWithoutTheRegistry() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                var order = Applications.start(
+                        OrderApplication.class,
+                        "order",
+                        "127.0.0.1:" + silent.getLocalPort(),
+                        "serviceregistry.registration.enabled=false",
+                        "spring.cloud.discovery.client.simple.instances.bank[0].uri=http://bank.example:80")) {
+            assertThat(order.getBean(DiscoveryClient.class).getInstances("bank"))
+                    .hasSize(1);
+            assertThat(order.getBean(ReactiveDiscoveryClient.class)
+                            .getInstances("bank")
+                            .toIterable())
+                    .hasSize(1);
         }
     }
 
