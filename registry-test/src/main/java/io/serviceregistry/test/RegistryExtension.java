@@ -1,6 +1,7 @@
 package io.serviceregistry.test;
 
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import java.lang.reflect.Modifier;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -20,11 +21,11 @@ final class RegistryExtension implements BeforeAllCallback, ParameterResolver {
 
     /** What closes it. Of this type, as JUnit 5.12, the one of Spring Boot 3, closes nothing else. */
     @SuppressWarnings("deprecation")
-    private record Closing(Class<?> testClass) implements ExtensionContext.Store.CloseableResource {
+    private record Closing(Class<?> testClass, boolean borrowed) implements ExtensionContext.Store.CloseableResource {
         @Override
         public void close() {
             EmbeddedRegistry registry = RUNNING.remove(testClass);
-            if (registry != null) {
+            if (registry != null && !borrowed) {
                 registry.close();
             }
         }
@@ -32,15 +33,30 @@ final class RegistryExtension implements BeforeAllCallback, ParameterResolver {
 
     /** The one of a test class, and of those nested in it. Started by whoever asks first: Spring may do so before JUnit. */
     static EmbeddedRegistry registryOf(Class<?> testClass) {
-        return RUNNING.computeIfAbsent(testClass.getNestHost(), unused -> EmbeddedRegistry.start());
+        return RUNNING.computeIfAbsent(outermost(testClass), unused -> EmbeddedRegistry.start());
+    }
+
+    /** The class that a nested test is declared in. A static class within another is a test of its own. */
+    static Class<?> outermost(Class<?> testClass) {
+        Class<?> around = testClass.getEnclosingClass();
+        return around == null || Modifier.isStatic(testClass.getModifiers()) ? testClass : outermost(around);
     }
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        Class<?> testClass = context.getRequiredTestClass();
+        Class<?> testClass = outermost(context.getRequiredTestClass());
         context.getStore(Namespace.create(RegistryExtension.class))
-                .getOrComputeIfAbsent(Closing.class, unused -> new Closing(testClass.getNestHost()));
+                .getOrComputeIfAbsent(testClass, unused -> new Closing(testClass, borrow(testClass, context)));
         registryOf(testClass);
+    }
+
+    /** A nested test that is inherited runs within another class than it is declared in, and has the registry of that one. */
+    private static boolean borrow(Class<?> declaring, ExtensionContext context) {
+        return context.getParent()
+                .flatMap(ExtensionContext::getTestClass)
+                .map(around -> RUNNING.get(outermost(around)))
+                .map(registry -> RUNNING.putIfAbsent(declaring, registry) == null)
+                .orElse(false);
     }
 
     @Override

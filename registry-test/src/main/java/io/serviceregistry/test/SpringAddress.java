@@ -16,7 +16,7 @@ final class SpringAddress implements ContextCustomizerFactory {
     @Override
     public ContextCustomizer createContextCustomizer(
             Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
-        return new OfClass(testClass.getNestHost());
+        return new OfClass(RegistryExtension.outermost(testClass));
     }
 
     /** Equal for one class only, so that Spring gives no test an application that knows another's registry. */
