@@ -49,6 +49,14 @@ class SystemdUnitTest {
         assertThat(config().node().dataDir()).hasToString("/var/lib/service-registry/n2/data");
     }
 
+    @Test
+    void nothingOfTheDropInKeepsAServiceFromStarting() {
+        assertThat(Deployment.text("cluster-config/systemd/register.conf").lines())
+                .filteredOn(line -> line.matches("\\w+=.*"))
+                .isNotEmpty()
+                .allMatch(line -> line.matches("\\w+=-.*"));
+    }
+
     /** The same file for every release of Java, this one included. */
     @Test
     void javaStartsWithTheOptionsOfTheExample() throws Exception {
