@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a client behaves. Made by {@link RegistryClient.Builder}.
@@ -15,6 +16,7 @@ import java.util.Objects;
  * @param attemptTimeout the longest one attempt takes before another node is tried
  * @param closeTimeout the longest that closing waits for deregistrations
  * @param learnMembers whether the members that the cluster names are asked too, besides the addresses
+ * @param tls whom it trusts; null for plaintext
  */
 public record ClientConfig(
         String name,
@@ -22,7 +24,8 @@ public record ClientConfig(
         Duration callDeadline,
         Duration attemptTimeout,
         Duration closeTimeout,
-        boolean learnMembers) {
+        boolean learnMembers,
+        @Nullable ClientTls tls) {
 
     private static final int MAX_ADDRESSES = 64; // a cluster has five nodes; this is a typing error
 
@@ -43,6 +46,17 @@ public record ClientConfig(
             throw new IllegalArgumentException("attemptTimeout: " + attemptTimeout + " (expected: <= callDeadline "
                     + callDeadline + ", so that a hanging node leaves time for another)");
         }
+    }
+
+    /** Of a client that speaks plaintext. */
+    public ClientConfig(
+            String name,
+            List<String> addresses,
+            Duration callDeadline,
+            Duration attemptTimeout,
+            Duration closeTimeout,
+            boolean learnMembers) {
+        this(name, addresses, callDeadline, attemptTimeout, closeTimeout, learnMembers, null);
     }
 
     private static void requirePositive(String name, Duration value) {

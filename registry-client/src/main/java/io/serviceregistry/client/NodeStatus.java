@@ -23,6 +23,7 @@ import java.util.List;
  * @param agreement how the node's state compares with that of the other nodes
  * @param featureLevel the feature level of the state, from 1: how much of what its nodes understand the cluster uses
  * @param supportedFeatureLevel the highest feature level that the node understands, from 1
+ * @param tls how it uses TLS
  */
 public record NodeStatus(
         AnswerHeader header,
@@ -41,9 +42,50 @@ public record NodeStatus(
         Duration diskSlow,
         StateAgreement agreement,
         int featureLevel,
-        int supportedFeatureLevel) {
+        int supportedFeatureLevel,
+        TlsStatus tls) {
 
     public NodeStatus {
         heldServices = List.copyOf(heldServices);
+    }
+
+    /** Of a node without TLS. */
+    public NodeStatus(
+            AnswerHeader header,
+            String version,
+            boolean ready,
+            String notReadyReason,
+            long term,
+            long commitIndex,
+            String stateDigest,
+            long instances,
+            long leases,
+            long services,
+            List<String> heldServices,
+            Duration uptime,
+            long snapshotIndex,
+            Duration diskSlow,
+            StateAgreement agreement,
+            int featureLevel,
+            int supportedFeatureLevel) {
+        this(
+                header,
+                version,
+                ready,
+                notReadyReason,
+                term,
+                commitIndex,
+                stateDigest,
+                instances,
+                leases,
+                services,
+                heldServices,
+                uptime,
+                snapshotIndex,
+                diskSlow,
+                agreement,
+                featureLevel,
+                supportedFeatureLevel,
+                TlsStatus.OFF);
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
@@ -393,6 +394,7 @@ public final class RegistryClient implements AutoCloseable {
         private Duration closeTimeout = Duration.ofSeconds(3);
         private @Nullable Duration attemptTimeout;
         private boolean learnMembers = true;
+        private @Nullable ClientTls tls;
 
         private Builder() {}
 
@@ -442,10 +444,16 @@ public final class RegistryClient implements AutoCloseable {
             return this;
         }
 
+        /** Speaks TLS to every node, learned ones included, and never falls back to plaintext; plaintext by default. */
+        public Builder tls(ClientTls tls) {
+            this.tls = Objects.requireNonNull(tls, "tls");
+            return this;
+        }
+
         /**
          * Makes the client. Connects to nobody yet.
          *
-         * @throws IllegalArgumentException if an address or a duration makes no sense
+         * @throws IllegalArgumentException if an address or a duration makes no sense, or the roots cannot be read
          */
         public RegistryClient build() {
             Duration attempt = attemptTimeout;
@@ -455,7 +463,7 @@ public final class RegistryClient implements AutoCloseable {
                 attempt = atLeast.compareTo(LONGEST_DEFAULT_ATTEMPT) < 0 ? atLeast : LONGEST_DEFAULT_ATTEMPT;
             }
             return new RegistryClient(
-                    new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers));
+                    new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers, tls));
         }
     }
 }

@@ -29,6 +29,7 @@ import io.serviceregistry.client.internal.lease.LeaseCounts;
 import io.serviceregistry.client.internal.lease.LeaseKeeper;
 import io.serviceregistry.client.internal.member.MemberDiscovery;
 import io.serviceregistry.client.internal.model.RequestMapper;
+import io.serviceregistry.client.internal.tls.TlsContexts;
 import io.serviceregistry.client.internal.view.KeptView;
 import io.serviceregistry.client.internal.watch.CountedWatchStreams;
 import io.serviceregistry.client.internal.watch.KeptWatch;
@@ -73,6 +74,7 @@ public final class ClientRuntime implements AutoCloseable {
     private final ExecutorService listeners;
     private final News news;
     private final DaemonScheduler scheduler;
+    private final DaemonScheduler rootsReader;
     private final NodeChannels channels;
     private final NodeSelector selector;
     private final Caller caller;
@@ -90,13 +92,15 @@ public final class ClientRuntime implements AutoCloseable {
 
     public ClientRuntime(ClientConfig config) {
         this.config = config;
+        // First: roots that cannot be read leave no thread behind.
+        TlsContexts tls = config.tls() == null ? null : new TlsContexts(config.tls());
         // Not shared between threads safely unless it is the one of the thread that asks.
         RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
         callbacks = Executors.newCachedThreadPool(daemons(config.name() + "-callback-"));
         listeners = Executors.newSingleThreadExecutor(daemons(config.name() + "-listener-"));
         news = new News(listeners, callbacks);
         scheduler = new DaemonScheduler(config.name() + "-keeper");
-        channels = new NodeChannels(config.addresses(), callbacks);
+        channels = new NodeChannels(config.addresses(), callbacks, tls);
         selector = new NodeSelector(config.addresses(), new Random());
         RegistryTime registryTime = new RegistryTime();
         caller = new Caller(channels, selector, scheduler, callbacks, new Backoff(CALL_BACKOFF, random), registryTime);
@@ -126,6 +130,18 @@ public final class ClientRuntime implements AutoCloseable {
                 InstantSource.system(),
                 watches::remove);
         viewEnvironment = new KeptView.Environment(watcher, watchEnvironment, news, InstantSource.system());
+        // Nor must a disk that hangs. The thread begins with its first task.
+        rootsReader = new DaemonScheduler(config.name() + "-roots");
+        if (tls != null && tls.mayChange()) {
+            keepReloading(tls);
+        }
+    }
+
+    private void keepReloading(TlsContexts tls) {
+        rootsReader.schedule(TlsContexts.RELOAD_INTERVAL.toNanos(), () -> {
+            keepReloading(tls);
+            tls.reload();
+        });
     }
 
     /** The calls of this client. */
@@ -242,6 +258,7 @@ public final class ClientRuntime implements AutoCloseable {
                 Duration.ofSeconds(1));
         orderlyEnd.forget();
         caller.close();
+        rootsReader.close();
         watcher.close();
         scheduler.close();
         channels.close();

@@ -35,6 +35,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ public final class ScriptedNode implements AutoCloseable {
     private volatile Function<Object, Object> script = this::obey;
     private volatile @Nullable ResponseHeader header;
     private volatile List<Member> members = List.of();
-    private final int mostCallsPerConnection;
+    private final UnaryOperator<NettyServerBuilder> settings;
     private final int port;
     private Server server;
 
@@ -65,8 +66,13 @@ public final class ScriptedNode implements AutoCloseable {
 
     /** One that takes so many calls and streams at a time over one connection. */
     public ScriptedNode(String id, int mostCallsPerConnection) {
+        this(id, builder -> builder.maxConcurrentCallsPerConnection(mostCallsPerConnection));
+    }
+
+    /** One whose server has these settings. */
+    public ScriptedNode(String id, UnaryOperator<NettyServerBuilder> settings) {
         this.id = id;
-        this.mostCallsPerConnection = mostCallsPerConnection;
+        this.settings = settings;
         this.server = start(0);
         this.port = server.getPort();
     }
@@ -168,9 +174,8 @@ public final class ScriptedNode implements AutoCloseable {
 
     private Server start(int atPort) {
         try {
-            return NettyServerBuilder.forAddress(new InetSocketAddress("localhost", atPort))
+            return settings.apply(NettyServerBuilder.forAddress(new InetSocketAddress("localhost", atPort)))
                     .directExecutor()
-                    .maxConcurrentCallsPerConnection(mostCallsPerConnection)
                     .addService(new Registrations())
                     .addService(new Discoveries())
                     .addService(new Admin())

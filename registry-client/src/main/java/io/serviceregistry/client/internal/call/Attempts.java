@@ -6,6 +6,7 @@ import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.IndeterminateException;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.tls.TlsFailure;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -31,10 +32,12 @@ final class Attempts<Q, R> {
     private final CallCounts.OfMethod counts;
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private final Set<String> tried = new HashSet<>();
+    private final Set<String> refusedByTls = new HashSet<>();
     private volatile boolean maybeApplied;
     private volatile @Nullable CompletableFuture<R> current;
     private int failures;
     private @Nullable RegistryException told; // by a node, of itself and the others: why nobody could serve
+    private @Nullable RegistryException handshake; // the last that failed
 
     Attempts(Caller caller, Call<Q, R> call, CallLimits limits, CallCounts.OfMethod counts) {
         this.caller = caller;
@@ -148,7 +151,13 @@ final class Attempts<Q, R> {
         boolean enough = call.pinnedTo() != null
                 ? stranger || failures >= MAX_ATTEMPTS_AT_ONE_NODE
                 : stranger && !caller.selector().mayFindNode();
-        if (!error.isRetrySafe() || caller.isClosed() || enough) {
+        if (failure.getCause() instanceof TlsFailure tls) {
+            handshake = error;
+            if (tls.isCertain()) {
+                refusedByTls.add(address);
+            }
+        }
+        if (!error.isRetrySafe() || caller.isClosed() || enough || tlsRefusesAll()) {
             end(error);
             return;
         }
@@ -174,6 +183,12 @@ final class Attempts<Q, R> {
         caller.retryAfter(wait, this::attempt);
     }
 
+    /** Waiting mends no certificate. A first failure may be that of an earlier connection, which gRPC remembers. */
+    private boolean tlsRefusesAll() {
+        return failures >= MAX_ATTEMPTS_AT_ONE_NODE
+                && refusedByTls.containsAll(caller.selector().ring());
+    }
+
     private RegistryException asException(String address, AttemptFailure failure, long nowNanos) {
         String context = call.name() + " at " + address;
         if (!StatusMapper.isSilence(failure)) {
@@ -188,9 +203,9 @@ final class Attempts<Q, R> {
                 onlyOne ? context : call.name() + ", at last at " + address);
     }
 
-    /** What a node said of the cluster explains more than the silence of another. */
+    /** What a node said of the cluster, or else a failed handshake, explains more than the silence of another. */
     private RegistryException reason(RegistryException last) {
-        RegistryException said = told;
+        RegistryException said = told == null && last.reason() == ErrorReason.UNREACHABLE ? handshake : told;
         boolean explains = last.reason() == ErrorReason.UNREACHABLE
                 || last.reason() == ErrorReason.INDETERMINATE
                 || last.reason() == ErrorReason.DEADLINE_PASSED;

@@ -32,8 +32,17 @@ public record NodeAddress(String host, int port) {
 
     /** As a request names it: a zone means something on this machine alone, so it stays here (RFC 6874, section 4). */
     String authority() {
+        return new NodeAddress(hostWithoutZone(), port).toString();
+    }
+
+    /** As a certificate names it: without a zone, and without the dot that ends an absolute name. */
+    String certifiedHost() {
+        return hostWithoutZone().replaceFirst("\\.$", "");
+    }
+
+    private String hostWithoutZone() {
         int zone = host.indexOf('%');
-        return new NodeAddress(zone < 0 ? host : host.substring(0, zone), port).toString();
+        return zone < 0 ? host : host.substring(0, zone);
     }
 
     @Override

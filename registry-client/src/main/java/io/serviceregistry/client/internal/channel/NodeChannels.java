@@ -12,6 +12,8 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.NodeTransport;
+import io.serviceregistry.client.internal.tls.HandshakeWords;
+import io.serviceregistry.client.internal.tls.TlsContexts;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashSet;
@@ -49,19 +51,26 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
     private final Set<String> configured;
     private final Executor executor;
     private final RememberedHosts hosts;
+    private final @Nullable TlsContexts tls;
+    private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
     private final LostNames names = new LostNames();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Set<ManagedChannel> others = new HashSet<>(); // guarded by this
     private boolean closed; // guarded by this; once it is set, channels stay empty
 
-    /** Channels whose callbacks run on {@code executor}; those to {@code configured} nodes are never given up. */
-    public NodeChannels(List<String> configured, Executor executor) {
-        this(configured, executor, InetAddress::getAllByName);
+    /**
+     * Channels whose callbacks run on {@code executor}; those to {@code configured} nodes are never given up.
+     *
+     * @param tls null for plaintext
+     */
+    public NodeChannels(List<String> configured, Executor executor, @Nullable TlsContexts tls) {
+        this(configured, executor, tls, InetAddress::getAllByName);
     }
 
-    NodeChannels(List<String> configured, Executor executor, RememberedHosts.LookUp hosts) {
+    NodeChannels(List<String> configured, Executor executor, @Nullable TlsContexts tls, RememberedHosts.LookUp hosts) {
         this.configured = Set.copyOf(configured);
         this.executor = executor;
+        this.tls = tls;
         this.hosts = new RememberedHosts(hosts);
     }
 
@@ -158,11 +167,15 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
     @SuppressWarnings("deprecation") // gRPC has no other way to give one channel a resolver of its own
     private ManagedChannel open(String address) {
         NodeAddress node = NodeAddress.of(address);
-        return NettyChannelBuilder.forTarget(NodeResolver.target(node))
-                .nameResolverFactory(names.keptFrom(NodeResolver.of(node, hosts), node))
-                .usePlaintext()
+        NettyChannelBuilder channel = NettyChannelBuilder.forTarget(NodeResolver.target(node));
+        if (tls == null) {
+            channel.usePlaintext();
+        } else {
+            channel.sslContext(tls.to(node.certifiedHost(), node.port()));
+        }
+        return channel.nameResolverFactory(names.keptFrom(NodeResolver.of(node, hosts), node))
                 .executor(executor)
-                .intercept(new OwnContext())
+                .intercept(new OwnContext(), new HandshakeWords(address, tls != null, loggedTlsFailures))
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)

@@ -17,6 +17,7 @@ import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServicePage;
 import io.serviceregistry.client.ServiceSummary;
 import io.serviceregistry.client.StateAgreement;
+import io.serviceregistry.client.TlsStatus;
 import io.serviceregistry.client.UpdateAnswer;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.EmptyReason;
@@ -35,6 +36,7 @@ import io.serviceregistry.proto.v1.StatusCount;
 import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.proto.v1.UpdateResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -174,7 +176,16 @@ public final class AnswerMapper {
                         answer.getNotComparedList(),
                         answer.hasDivergence() ? divergence(answer.getDivergence()) : null),
                 level(answer.getFeatureLevel()),
-                level(answer.getSupportedFeatureLevel()));
+                level(answer.getSupportedFeatureLevel()),
+                answer.hasTls() ? tls(answer.getTls()) : TlsStatus.OFF);
+    }
+
+    private static TlsStatus tls(io.serviceregistry.proto.v1.TlsStatus tls) {
+        long expiresAtMillis = tls.getCertificateExpiresAtMillis();
+        return new TlsStatus(
+                Enums.TLS_MODE.toPublic(tls.getMode()),
+                expiresAtMillis == 0 ? null : Instant.ofEpochMilli(expiresAtMillis),
+                tls.getPlaintextBeyondLoopback());
     }
 
     /** A node that knows no levels is at the first. */

@@ -10,6 +10,7 @@ import io.serviceregistry.client.NodeRole;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.ReportedStatus;
+import io.serviceregistry.client.TlsMode;
 
 /** One table for each enum that crosses the wire. */
 final class Enums {
@@ -66,6 +67,9 @@ final class Enums {
             InstanceEvent.Kind.class,
             "WATCH_EVENT_KIND_",
             InstanceEvent.Kind.UNRECOGNIZED);
+
+    static final EnumTable<io.serviceregistry.proto.v1.TlsMode, TlsMode> TLS_MODE = new EnumTable<>(
+            io.serviceregistry.proto.v1.TlsMode.class, TlsMode.class, "TLS_MODE_", TlsMode.UNRECOGNIZED);
 
     private Enums() {}
 }

@@ -1,0 +1,56 @@
+package io.serviceregistry.client.internal.tls;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSessionContext;
+
+/**
+ * What a channel holds in place of a context: gRPC asks it for an engine at each connection, and gets one of the current context.
+ *
+ * <p>The engine is for the host given here, since gRPC takes all of {@code registry_n1:7401} for the host.
+ */
+final class NodeContext extends SslContext {
+    private final Supplier<SslContext> current;
+    private final String host;
+    private final int port;
+
+    NodeContext(Supplier<SslContext> current, String host, int port) {
+        this.current = current;
+        this.host = host;
+        this.port = port;
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator allocator) {
+        return current.get().newEngine(allocator, host, port);
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator allocator, String peerHost, int peerPort) {
+        return newEngine(allocator);
+    }
+
+    @Override
+    public boolean isClient() {
+        return true;
+    }
+
+    @Override
+    public List<String> cipherSuites() {
+        return current.get().cipherSuites();
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // abstract in Netty, and called by gRPC
+    public io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
+        return current.get().applicationProtocolNegotiator();
+    }
+
+    @Override
+    public SSLSessionContext sessionContext() {
+        return current.get().sessionContext();
+    }
+}

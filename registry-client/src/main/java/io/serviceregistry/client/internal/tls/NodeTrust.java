@@ -1,0 +1,176 @@
+package io.serviceregistry.client.internal.tls;
+
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the JDK judge a node's certificate, and puts a refusal into words.
+ *
+ * <p>The JDK refuses a host such as {@code registry_n1} whatever the certificate says, while container runtimes give such names and
+ * OpenSSL takes them. For these the JDK judges the chain, and the certificate must have exactly that DNS name: no wildcard counts.
+ */
+final class NodeTrust extends X509ExtendedTrustManager {
+    private static final int DNS_NAME = 2; // of GeneralName in RFC 5280
+    private static final int IP_ADDRESS = 7;
+
+    private final X509ExtendedTrustManager jdk;
+    private final String source;
+
+    private NodeTrust(@Nullable KeyStore roots, String source) throws GeneralSecurityException {
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(roots);
+        this.jdk = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        this.source = source;
+    }
+
+    static NodeTrust ofJvm() throws GeneralSecurityException {
+        return new NodeTrust(null, "the JVM");
+    }
+
+    static NodeTrust of(List<X509Certificate> roots, Path file) throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (X509Certificate root : roots) {
+            store.setCertificateEntry("root-" + store.size(), root);
+        }
+        return new NodeTrust(store, file.toString());
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        String host = engine.getPeerHost();
+        if (!isHostToJdk(host)) {
+            checkChain(chain, authType);
+            if (names(chain[0], Set.of(DNS_NAME)).stream().noneMatch(host::equalsIgnoreCase)) {
+                throw wrongHost(chain[0], host, null);
+            }
+            return;
+        }
+        try {
+            jdk.checkServerTrusted(chain, authType, engine);
+        } catch (CertificateException e) {
+            checkChain(chain, authType);
+            // What is wrong with a chain comes as a subclass, even where only this handshake's algorithms forbid it.
+            throw e.getClass() == CertificateException.class ? wrongHost(chain[0], host, e) : e;
+        }
+    }
+
+    private void checkChain(X509Certificate[] chain, String authType) throws CertificateException {
+        try {
+            jdk.checkServerTrusted(chain, authType);
+        } catch (CertificateException e) {
+            for (X509Certificate certificate : chain) {
+                checkDates(certificate);
+            }
+            throw new CertificateException(
+                    "the node's certificate is not trusted by the roots of " + source + "; its issuer is "
+                            + chain[0].getIssuerX500Principal() + detail(e),
+                    e);
+        }
+    }
+
+    /** That no root was found is the usual case, and the JDK's words for it add nothing. */
+    private static String detail(CertificateException refusal) {
+        Throwable why = Objects.requireNonNullElse(refusal.getCause(), refusal);
+        return why instanceof CertPathBuilderException ? "" : " (" + why.getMessage() + ')';
+    }
+
+    private static void checkDates(X509Certificate certificate) throws CertificateException {
+        try {
+            certificate.checkValidity();
+        } catch (CertificateExpiredException e) {
+            throw new CertificateException(
+                    "the node's certificate expired at "
+                            + certificate.getNotAfter().toInstant(),
+                    e);
+        } catch (CertificateNotYetValidException e) {
+            throw new CertificateException(
+                    "the node's certificate is not valid before "
+                            + certificate.getNotBefore().toInstant() + ": is this machine's clock right?",
+                    e);
+        }
+    }
+
+    private static CertificateException wrongHost(X509Certificate certificate, String host, @Nullable Throwable cause)
+            throws CertificateException {
+        List<String> hosts = names(certificate, Set.of(DNS_NAME, IP_ADDRESS));
+        return new CertificateException(
+                "the node's certificate is not for the host " + host + "; it names "
+                        + (hosts.isEmpty() ? "none" : String.join(", ", hosts)),
+                cause);
+    }
+
+    private static List<String> names(X509Certificate certificate, Set<Integer> kinds) throws CertificateException {
+        return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                .flatMap(Collection::stream)
+                .filter(name -> kinds.contains((Integer) name.get(0)))
+                .map(name -> String.valueOf(name.get(1)))
+                .toList();
+    }
+
+    private static boolean isHostToJdk(String host) {
+        try {
+            SNIHostName unused = new SNIHostName(host);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return NetUtil.isValidIpV6Address(host);
+        }
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return jdk.getAcceptedIssuers();
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        throw notAsked();
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        throw notAsked();
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        throw notAsked();
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        throw notAsked();
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        throw notAsked();
+    }
+
+    private static CertificateException notAsked() {
+        return new CertificateException("only servers are judged, by an engine that knows their host");
+    }
+}

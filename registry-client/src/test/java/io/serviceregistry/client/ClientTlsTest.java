@@ -1,0 +1,177 @@
+package io.serviceregistry.client;
+
+import static io.serviceregistry.client.testkit.Patience.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.handler.ssl.SslContext;
+import io.netty.pkitesting.X509Bundle;
+import io.serviceregistry.client.testkit.ScriptedNode;
+import io.serviceregistry.client.testkit.ServerTls;
+import io.serviceregistry.node.testkit.Authority;
+import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.proto.v1.WatchRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client and nodes on real sockets, which agree about TLS or do not. */
+@Timeout(180)
+class ClientTlsTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final ServiceQuery PAYMENTS = ServiceQuery.of("payments");
+
+    private final List<AutoCloseable> open = new ArrayList<>();
+    private Authority ca;
+    private Path roots;
+
+    @BeforeEach
+    void trustOneCa(@TempDir Path folder) throws Exception {
+        ca = new Authority();
+        roots = Files.writeString(folder.resolve("ca.pem"), ca.root().getCertificatePEM());
+    }
+
+    @AfterEach
+    void closeAll() throws Exception {
+        for (int i = open.size() - 1; i >= 0; i--) {
+            open.get(i).close();
+        }
+    }
+
+    @Test
+    void aCertificateOfAnotherCaIsRefusedBeforeAnythingIsSent() throws Exception {
+        ScriptedNode node = node(new Authority().node("c", "n1"));
+        assertRefused(client(node), "is not trusted by the roots of " + roots);
+        assertThat(node.received(Object.class)).isEmpty();
+    }
+
+    @Test
+    void theRootsOfTheJvmDoNotKnowAPrivateCa() throws Exception {
+        assertRefused(
+                opened(builder(node(ca.node("c", "n1")))
+                        .tls(ClientTls.trustingJvmRoots())
+                        .build()),
+                "is not trusted by the roots of the JVM");
+    }
+
+    @Test
+    void anExpiredCertificateIsRefusedWithItsDate() throws Exception {
+        X509Bundle old = ca.issue(Authority.request()
+                .notBefore(Instant.parse("2020-01-01T00:00:00Z"))
+                .notAfter(Instant.parse("2020-04-01T00:00:00Z")));
+        assertRefused(client(node(old)), "expired at 2020-04-01T00:00:00Z");
+    }
+
+    @Test
+    void thereIsNoFallBackToPlaintext() {
+        ScriptedNode plain = opened(new ScriptedNode("n1"));
+        assertThatThrownBy(() -> client(plain).status(plain.address()))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining("plaintext");
+        assertThat(plain.received(Object.class)).isEmpty();
+    }
+
+    @Test
+    void aClientWithoutTlsIsToldWhatTheNodeMayRequire() throws Exception {
+        ScriptedNode node = node(ca.node("c", "n1"));
+        RegistryClient plain = opened(builder(node).build());
+        await().untilAsserted(() ->
+                assertThatThrownBy(() -> plain.status(node.address())).hasMessageContaining("requires TLS"));
+    }
+
+    @Test
+    void oneWrongCertificateDoesNotKeepAClientFromTheOthers() throws Exception {
+        ScriptedNode good = node(ca.node("c", "n1"));
+        assertThat(client(node(new Authority().node("c", "n2")), good)
+                        .discover(PAYMENTS)
+                        .instances())
+                .isEmpty();
+    }
+
+    @Test
+    void aNewRootCountsWithoutARestart() throws Exception {
+        Authority next = new Authority();
+        RegistryClient client = client(node(next.node("c", "n1")));
+        Files.writeString(roots, next.root().getCertificatePEM(), StandardOpenOption.APPEND);
+        await().ignoreException(UnavailableException.class)
+                .untilAsserted(
+                        () -> assertThat(client.discover(PAYMENTS).instances()).isEmpty());
+    }
+
+    @Test
+    void watchesAndRegistrationsOutliveAgedConnections() throws Exception {
+        SslContext tls = ServerTls.of(ca.node("c", "n1"));
+        ScriptedNode node = opened(new ScriptedNode(
+                "n1",
+                server -> server.sslContext(tls)
+                        .maxConnectionAge(1, TimeUnit.SECONDS)
+                        .maxConnectionAgeGrace(100, TimeUnit.MILLISECONDS)));
+        RegistryClient client = client(node);
+        Registration registration = client.keepRegistered(InstanceSpec.of("payments", "p1", "http://10.0.0.7:8080")
+                .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(1))));
+        long lease = registration.awaitRegistered(PATIENCE).leaseId();
+        InstanceWatch watch = client.watch(WatchQuery.of("payments"), new WatchListener() {});
+
+        await().untilAsserted(() -> {
+            assertThat(node.received(WatchRequest.class)).anyMatch(WatchRequest::hasResume);
+            assertThat(watch.state()).isInstanceOf(WatchState.Following.class);
+            assertThat(node.keepAliveStreams()).isGreaterThan(1);
+        });
+        assertThat(registration.awaitRegistered(PATIENCE).leaseId()).isEqualTo(lease);
+    }
+
+    @Test
+    void statusTellsOfTlsWhateverTheReleaseOfTheNode() throws Exception {
+        ScriptedNode node = node(ca.node("c", "n1"));
+        RegistryClient client = client(node);
+        assertThat(client.status(node.address()).tls()).isEqualTo(TlsStatus.OFF);
+
+        StatusResponse.Builder later = ((StatusResponse) node.obey(StatusRequest.getDefaultInstance())).toBuilder();
+        later.getTlsBuilder().setModeValue(99).setCertificateExpiresAtMillis(7).setPlaintextBeyondLoopback(true);
+        StatusResponse answer = later.build();
+        node.script(request -> request instanceof StatusRequest ? answer : node.obey(request));
+        assertThat(client.status(node.address()).tls())
+                .isEqualTo(new TlsStatus(TlsMode.UNRECOGNIZED, Instant.ofEpochMilli(7), true));
+    }
+
+    private static void assertRefused(RegistryClient client, String words) {
+        assertThatThrownBy(() -> client.discover(PAYMENTS))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining(words);
+    }
+
+    private ScriptedNode node(X509Bundle certificate) throws SSLException {
+        SslContext tls = ServerTls.of(certificate);
+        return opened(new ScriptedNode("n1", server -> server.sslContext(tls)));
+    }
+
+    private RegistryClient client(ScriptedNode... nodes) {
+        return opened(builder(nodes).tls(ClientTls.trusting(roots)).build());
+    }
+
+    /** A refusal that waited for this deadline would fail its test. */
+    private static RegistryClient.Builder builder(ScriptedNode... nodes) {
+        return RegistryClient.builder()
+                .addresses(Stream.of(nodes).map(ScriptedNode::address).toList())
+                .callDeadline(Duration.ofMinutes(4))
+                .attemptTimeout(PATIENCE);
+    }
+
+    private <T extends AutoCloseable> T opened(T closeable) {
+        open.add(closeable);
+        return closeable;
+    }
+}

@@ -1,0 +1,43 @@
+package io.serviceregistry.client.internal.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.pkitesting.X509Bundle;
+import io.serviceregistry.node.testkit.Authority;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RootsFileTest {
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aFileFromWindowsWithNotesBetweenItsCertificatesIsRead(Charset charset) throws Exception {
+        X509Bundle first = new Authority().root();
+        X509Bundle second = new Authority().root();
+        String text = '\uFEFF' + first.getCertificatePEM() + "subject=B\u00fcro\n" + second.getCertificatePEM();
+        Path file = Files.writeString(folder.resolve("ca.pem"), text.replaceAll("\\R", "\r\n"), charset);
+        assertThat(RootsFile.read(file)).containsExactly(first.getCertificate(), second.getCertificate());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', holds no certificate",
+        "-----END PRIVATE KEY-----, holds a private key",
+        "-----BEGIN CERTIFICATE-----AAAA, ends within a certificate",
+        "-----BEGIN CERTIFICATE-----AAAA-----END CERTIFICATE-----, is damaged in certificate 1"
+    })
+    void whatIsWrongIsSaidWithTheNameOfTheFile(String text, String words) throws Exception {
+        Path file = Files.writeString(folder.resolve("ca.pem"), text);
+        assertThatThrownBy(() -> RootsFile.read(file))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(file + " " + words);
+    }
+}
