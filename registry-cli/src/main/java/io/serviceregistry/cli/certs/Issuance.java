@@ -1,0 +1,143 @@
+package io.serviceregistry.cli.certs;
+
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.MessageDigest;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.Signature;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import javax.security.auth.x500.X500Principal;
+
+/** Makes certificates as RFC 5280 profiles them, each for a new key on P-256, with the extensions that strict verifiers ask for. */
+final class Issuance {
+    static final String SIGNATURE = "SHA256withECDSA";
+
+    private static final Duration CA_LIFE = Duration.ofDays(3_653);
+    private static final Duration NODE_LIFE = Duration.ofDays(90);
+    private static final Duration BACKDATING = Duration.ofDays(1); // for machines whose clocks lag
+
+    private static final byte[] ECDSA_WITH_SHA256 = Der.sequence(Der.objectId(1, 2, 840, 10045, 4, 3, 2));
+    private static final byte[] SUBJECT_KEY_ID = Der.objectId(2, 5, 29, 14);
+    private static final byte[] KEY_USAGE = Der.objectId(2, 5, 29, 15);
+    private static final byte[] ALTERNATIVE_NAMES = Der.objectId(2, 5, 29, 17);
+    private static final byte[] BASIC_CONSTRAINTS = Der.objectId(2, 5, 29, 19);
+    private static final byte[] AUTHORITY_KEY_ID = Der.objectId(2, 5, 29, 35);
+    private static final byte[] EXTENDED_KEY_USAGE = Der.objectId(2, 5, 29, 37);
+    private static final byte[] SERVER_AUTH = Der.objectId(1, 3, 6, 1, 5, 5, 7, 3, 1);
+    private static final byte[] CLIENT_AUTH = Der.objectId(1, 3, 6, 1, 5, 5, 7, 3, 2);
+    private static final byte[] VERSION_3 = Der.explicit(0, Der.integer(BigInteger.TWO));
+    private static final int SIGNS_HANDSHAKES = 0b1000_0000;
+    private static final int SIGNS_CERTIFICATES_AND_CRLS = 0b0000_0110;
+    private static final int SERIAL_BITS = 127;
+    private static final int KEY_ID_BYTES = 20;
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private Issuance() {}
+
+    /** A root that signs no other CA. Each has a name of its own, so that an old and a new one can be told apart. */
+    static CertifiedKey authority(Instant now) throws GeneralSecurityException {
+        KeyPair pair = newKey();
+        X500Principal name = authorityName(pair.getPublic());
+        byte[] body = body(
+                name,
+                name,
+                pair.getPublic(),
+                validity(now, now.plus(CA_LIFE)),
+                Der.sequence(
+                        critical(BASIC_CONSTRAINTS, Der.sequence(Der.yes(), Der.integer(BigInteger.ZERO))),
+                        critical(KEY_USAGE, Der.flags(SIGNS_CERTIFICATES_AND_CRLS)),
+                        extension(SUBJECT_KEY_ID, Der.octets(keyId(pair.getPublic())))));
+        return new CertifiedKey(signed(body, pair.getPrivate()), pair.getPrivate());
+    }
+
+    /** Whether {@link #authority} made it: others name their keys in other ways, and may have constraints. */
+    static boolean isAuthority(X509Certificate root) throws GeneralSecurityException {
+        return root.getSubjectX500Principal().equals(authorityName(root.getPublicKey()));
+    }
+
+    /** A node's, which ends no later than its CA. The common name is no host's: some verifiers would take it for one. */
+    static CertifiedKey node(CertifiedKey ca, NodeNames names, Instant now) throws GeneralSecurityException {
+        X509Certificate root = ca.certificate();
+        Instant end =
+                Collections.min(List.of(now.plus(NODE_LIFE), root.getNotAfter().toInstant()));
+        if (!end.isAfter(now)) {
+            throw new CertificateExpiredException("the CA expired at " + end);
+        }
+        KeyPair pair = newKey();
+        X500Principal name =
+                new X500Principal("CN=Service registry node, OU=" + names.nodeId() + ", O=" + names.clusterId());
+        byte[] body = body(
+                root.getSubjectX500Principal(),
+                name,
+                pair.getPublic(),
+                validity(now, end),
+                Der.sequence(
+                        critical(BASIC_CONSTRAINTS, Der.sequence()),
+                        critical(KEY_USAGE, Der.flags(SIGNS_HANDSHAKES)),
+                        extension(EXTENDED_KEY_USAGE, Der.sequence(SERVER_AUTH, CLIENT_AUTH)),
+                        extension(ALTERNATIVE_NAMES, names.encoded()),
+                        extension(SUBJECT_KEY_ID, Der.octets(keyId(pair.getPublic()))),
+                        extension(AUTHORITY_KEY_ID, Der.sequence(Der.implicit(0, keyId(root.getPublicKey()))))));
+        return new CertifiedKey(signed(body, ca.key()), pair.getPrivate());
+    }
+
+    private static X500Principal authorityName(PublicKey key) throws GeneralSecurityException {
+        return new X500Principal("CN=Service registry CA " + HexFormat.of().formatHex(keyId(key), 0, 4));
+    }
+
+    private static byte[] body(
+            X500Principal issuer, X500Principal subject, PublicKey key, byte[] validity, byte[] extensions) {
+        BigInteger serial = new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
+        return Der.sequence(
+                VERSION_3,
+                Der.integer(serial),
+                ECDSA_WITH_SHA256,
+                issuer.getEncoded(),
+                validity,
+                subject.getEncoded(),
+                key.getEncoded(),
+                Der.explicit(3, extensions));
+    }
+
+    private static X509Certificate signed(byte[] body, PrivateKey key) throws GeneralSecurityException {
+        Signature signature = Signature.getInstance(SIGNATURE);
+        signature.initSign(key);
+        signature.update(body);
+        return Pem.certificate(Der.sequence(body, ECDSA_WITH_SHA256, Der.bits(signature.sign())));
+    }
+
+    private static byte[] validity(Instant now, Instant end) {
+        return Der.sequence(Der.time(now.minus(BACKDATING)), Der.time(end));
+    }
+
+    private static byte[] extension(byte[] id, byte[] value) {
+        return Der.sequence(id, Der.octets(value));
+    }
+
+    private static byte[] critical(byte[] id, byte[] value) {
+        return Der.sequence(id, Der.yes(), Der.octets(value));
+    }
+
+    private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
+        return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), KEY_ID_BYTES);
+    }
+
+    private static KeyPair newKey() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
+        return generator.generateKeyPair();
+    }
+}

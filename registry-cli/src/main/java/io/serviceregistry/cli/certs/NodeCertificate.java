@@ -1,0 +1,18 @@
+package io.serviceregistry.cli.certs;
+
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+
+/**
+ * What a node's certificate says.
+ *
+ * @param names whose it is
+ * @param expiresAt when it ends
+ */
+public record NodeCertificate(NodeNames names, Instant expiresAt) {
+    static NodeCertificate of(X509Certificate certificate) throws CertificateException {
+        return new NodeCertificate(
+                NodeNames.of(certificate), certificate.getNotAfter().toInstant());
+    }
+}

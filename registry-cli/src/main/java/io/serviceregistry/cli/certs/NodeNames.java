@@ -1,0 +1,103 @@
+package io.serviceregistry.cli.certs;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What a node's certificate names.
+ *
+ * @param clusterId its {@code cluster.id}
+ * @param nodeId its {@code node.id}
+ * @param hosts the DNS names and IP addresses by which clients know it; at least one
+ */
+public record NodeNames(String clusterId, String nodeId, List<String> hosts) {
+    private static final int DNS_NAME = 2; // of GeneralName in RFC 5280
+    private static final int URI = 6;
+    private static final int IP_ADDRESS = 7;
+
+    private static final Pattern ID = Pattern.compile("(?!\\.+$)[\\w.-]{1,64}");
+    private static final Pattern IDENTITY = Pattern.compile("spiffe://([^/]+)/node/([^/]+)");
+    private static final Pattern NAME =
+            Pattern.compile("(?=.{1,253}$)(?![\\d.]+$)(\\*\\.)?[\\w-]{1,63}(\\.[\\w-]{1,63})*");
+    private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
+    private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
+
+    public NodeNames {
+        requireId("cluster id", clusterId);
+        requireId("node id", nodeId);
+        hosts = hosts.stream().map(NodeNames::host).distinct().toList();
+        if (hosts.isEmpty()) {
+            throw new IllegalArgumentException(
+                    nodeId + " has no host (expected: " + nodeId + "=HOST, as clients reach it)");
+        }
+    }
+
+    /** Those of a certificate. */
+    static NodeNames of(X509Certificate certificate) throws CertificateException {
+        Matcher identity = IDENTITY.matcher(String.join(" ", names(certificate, Set.of(URI))));
+        if (!identity.matches()) {
+            throw new CertificateException("no valid name spiffe://CLUSTER/node/NODE in the certificate of "
+                    + certificate.getSubjectX500Principal());
+        }
+        return new NodeNames(identity.group(1), identity.group(2), names(certificate, Set.of(DNS_NAME, IP_ADDRESS)));
+    }
+
+    /** The same node in a cluster of another id. */
+    public NodeNames inCluster(String otherId) {
+        return new NodeNames(otherId, nodeId, hosts);
+    }
+
+    /** As the extension of the subject's alternative names has them. */
+    byte[] encoded() {
+        List<byte[]> names = new ArrayList<>();
+        names.add(Der.implicit(URI, Der.ascii("spiffe://" + clusterId + "/node/" + nodeId)));
+        for (String host : hosts) {
+            names.add(
+                    NAME.matcher(host).matches()
+                            ? Der.implicit(DNS_NAME, Der.ascii(host))
+                            : Der.implicit(IP_ADDRESS, address(host).getAddress()));
+        }
+        return Der.sequence(names.toArray(byte[][]::new));
+    }
+
+    private static List<String> names(X509Certificate certificate, Set<Integer> kinds) throws CertificateException {
+        return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                .flatMap(Collection::stream)
+                .filter(name -> kinds.contains((Integer) name.get(0)))
+                .map(name -> String.valueOf(name.get(1)))
+                .toList();
+    }
+
+    private static String host(String given) {
+        String name = given.strip().replaceFirst("\\.$", "").toLowerCase(Locale.ROOT);
+        return NAME.matcher(name).matches() ? name : address(name).getHostAddress();
+    }
+
+    /** Looks nothing up: what is in brackets is an IPv6 address to Java, or an error. */
+    private static InetAddress address(String host) {
+        String ipv6 = host.replaceFirst("^\\[(.*)]$", "$1").replaceFirst("%.*", "");
+        try {
+            return InetAddress.getByName(IPV4.matcher(host).matches() ? host : '[' + ipv6 + ']');
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException(
+                    "host: '" + host + "' (expected: a DNS name in ASCII or an IP address, without a port)", e);
+        }
+    }
+
+    private static void requireId(String what, String id) {
+        if (!ID.matcher(id).matches()) {
+            throw new IllegalArgumentException(
+                    what + ": '" + id + "' (expected: 1..64 of [A-Za-z0-9._-], not dots alone)");
+        }
+    }
+}
