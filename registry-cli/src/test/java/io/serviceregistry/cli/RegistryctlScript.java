@@ -83,6 +83,7 @@ final class RegistryctlScript implements AutoCloseable {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("CHECKOUT", Path.of("..").toRealPath().toString());
         builder.environment().remove("REGISTRY_ADDRESSES");
+        builder.environment().remove("REGISTRY_CA");
         Process process = builder.start();
         if (!process.waitFor(3, TimeUnit.MINUTES)) {
             process.destroyForcibly();

@@ -83,7 +83,7 @@ final class Chaos implements Callable<Integer> {
                         nodes,
                         compose.faults(),
                         cluster::compare,
-                        Chaos::connect,
+                        this::connect,
                         session.clock(),
                         session.terminal()::notice)) {
             // At an interrupt too no node stays as it is.
@@ -110,12 +110,11 @@ final class Chaos implements Callable<Integer> {
     }
 
     /** At these addresses and no others: the names that nodes have among themselves are none here. */
-    private static RegistryClient connect(List<String> addresses) {
-        return RegistryClient.builder()
-                .name("chaos")
-                .addresses(addresses)
-                .learnMembers(false)
-                .build();
+    private RegistryClient connect(List<String> addresses) {
+        RegistryClient.Builder client =
+                RegistryClient.builder().name("chaos").addresses(addresses).learnMembers(false);
+        session.trust().findNamed().ifPresent(client::tls);
+        return client.build();
     }
 
     private void tell(ChaosPlan plan, ChaosReport report) {

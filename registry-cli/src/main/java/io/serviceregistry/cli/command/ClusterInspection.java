@@ -5,6 +5,8 @@ import io.serviceregistry.cli.cluster.ClusterReport;
 import io.serviceregistry.cli.cluster.NodeProbe;
 import io.serviceregistry.cli.cluster.Seat;
 import io.serviceregistry.cli.local.LocalCluster;
+import io.serviceregistry.cli.outcome.ErrorReport;
+import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.Member;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
@@ -16,10 +18,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** The way to the nodes of one cluster for as long as a command looks at them. */
 final class ClusterInspection implements AutoCloseable {
@@ -27,11 +34,13 @@ final class ClusterInspection implements AutoCloseable {
     private final ExecutorService executor;
     private final ClusterCheck check;
     private final Supplier<List<Seat>> seats;
+    private final Map<String, String> handshakeFailures = new ConcurrentSkipListMap<>();
 
-    private ClusterInspection(Session session, List<String> addresses, Supplier<List<Seat>> seats) {
+    private ClusterInspection(
+            Session session, List<String> addresses, @Nullable ClientTls tls, Supplier<List<Seat>> seats) {
         Duration limit =
                 session.options().timeout(); // on a busy machine even what a node knows takes it seconds to say
-        this.client = session.connectToEach(addresses, limit);
+        this.client = session.connectToEach(addresses, tls);
         this.executor = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "probe");
             thread.setDaemon(true);
@@ -53,7 +62,8 @@ final class ClusterInspection implements AutoCloseable {
                         process.findRestarts().orElse(null)))
                 .toList();
         List<String> addresses = seats.get().stream().map(Seat::grpc).toList();
-        return new ClusterInspection(session, addresses, seats);
+        return new ClusterInspection(
+                session, addresses, session.trust().findFor(cluster).orElse(null), seats);
     }
 
     /** Of any cluster: its members are those that one of these nodes names. */
@@ -62,7 +72,8 @@ final class ClusterInspection implements AutoCloseable {
             List<Seat> seats = client.listMembers().members().stream()
                     .map(ClusterInspection::seat)
                     .toList();
-            return new ClusterInspection(session, addresses, () -> seats);
+            return new ClusterInspection(
+                    session, addresses, session.trust().findFor(addresses).orElse(null), () -> seats);
         }
     }
 
@@ -70,7 +81,11 @@ final class ClusterInspection implements AutoCloseable {
     static ClusterInspection of(Session session, Map<String, String> addresses) {
         List<Seat> seats = new ArrayList<>();
         addresses.forEach((id, address) -> seats.add(new Seat(id, address, null, "", null, null)));
-        return new ClusterInspection(session, List.copyOf(addresses.values()), () -> seats);
+        return new ClusterInspection(
+                session,
+                List.copyOf(addresses.values()),
+                session.trust().findNamed().orElse(null),
+                () -> seats);
     }
 
     private static Seat seat(Member member) {
@@ -86,20 +101,30 @@ final class ClusterInspection implements AutoCloseable {
         return check.compare(seats.get());
     }
 
+    /** Why nodes that listen were unreachable at the last look, where TLS may be the reason. */
+    List<String> handshakeFailures() {
+        return List.copyOf(handshakeFailures.values());
+    }
+
     @Override
     public void close() {
         executor.shutdownNow();
         client.close();
     }
 
-    private static NodeProbe probe(RegistryClient client, Duration limit) {
+    private NodeProbe probe(RegistryClient client, Duration limit) {
         return address -> {
+            handshakeFailures.remove(address);
             if (!isListening(address, limit)) {
                 return Optional.empty(); // at once, where the client would go on trying
             }
             try {
                 return Optional.of(client.status(address));
             } catch (RegistryException e) {
+                if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(SSLException.class::isInstance)) {
+                    handshakeFailures.put(address, ErrorReport.of(e).line());
+                }
                 return Optional.<NodeStatus>empty();
             }
         };

@@ -3,10 +3,10 @@ package io.serviceregistry.cli.command;
 import io.serviceregistry.cli.cluster.ClusterReport;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalNode;
-import io.serviceregistry.cli.local.NodeProcess;
 import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.cli.output.ClusterText;
 import io.serviceregistry.cli.output.NodeJson;
+import io.serviceregistry.cli.output.TlsText;
 import io.serviceregistry.cli.time.Patience;
 import io.serviceregistry.client.RegistryException;
 import java.time.Duration;
@@ -44,10 +44,10 @@ final class ClusterStatus implements Callable<Integer> {
     public Integer call() {
         Patience patience = Patience.of(session.clock(), wait, INTERVAL);
         while (true) {
-            try {
-                ClusterReport report = look();
+            try (ClusterInspection inspection = inspection()) {
+                ClusterReport report = inspection.compare();
                 if (report.isAllWell() || !patience.pause()) {
-                    return answer(report);
+                    return answer(report, inspection.handshakeFailures());
                 }
             } catch (RegistryException e) {
                 if (!patience.pause()) {
@@ -57,20 +57,18 @@ final class ClusterStatus implements Callable<Integer> {
         }
     }
 
-    private int answer(ClusterReport report) {
+    private int answer(ClusterReport report, List<String> handshakeFailures) {
         session.answer(NodeJson.of(report), () -> {
             session.terminal().answer(ClusterText.table(report));
             ClusterText.restarts(report).forEach(session.terminal()::answer);
             session.terminal()
+                    .answer(TlsText.lines(
+                            report, session.clock().now(), session.terminal().style()));
+            handshakeFailures.forEach(session.terminal()::notice);
+            session.terminal()
                     .answer(ClusterText.verdict(report, session.terminal().style()));
         });
         return (report.isAllWell() ? ExitCode.OK : ExitCode.FAILED).number();
-    }
-
-    private ClusterReport look() {
-        try (ClusterInspection inspection = inspection()) {
-            return inspection.compare();
-        }
     }
 
     /** Of the local cluster when that is the one meant: its processes tell more than its ports. */
@@ -81,17 +79,12 @@ final class ClusterStatus implements Callable<Integer> {
         }
         return session.findLocalCluster()
                 .filter(cluster -> addresses(cluster).containsAll(named.get()))
-                .filter(cluster -> isRunning(cluster)
+                .filter(cluster -> cluster.isRunning()
                         || named.get().stream()
                                 .noneMatch(address -> ClusterInspection.isListening(
                                         address, session.options().timeout())))
                 .map(cluster -> ClusterInspection.of(session, cluster))
                 .orElseGet(() -> ClusterInspection.of(session, named.get()));
-    }
-
-    /** Where none of its processes is, nodes that were started in another way may have its ports. */
-    private static boolean isRunning(LocalCluster cluster) {
-        return cluster.processes().stream().anyMatch(process -> process.state() != NodeProcess.State.STOPPED);
     }
 
     private static List<String> addresses(LocalCluster cluster) {

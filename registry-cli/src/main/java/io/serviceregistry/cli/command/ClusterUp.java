@@ -53,6 +53,12 @@ final class ClusterUp implements Callable<Integer> {
             description = "Begin with this backup. There must be no data yet.")
     private @Nullable Path backup;
 
+    @Option(
+            names = "--tls",
+            negatable = true,
+            description = "Require TLS on all ports, with a CA of the cluster's own; default: as before, or plaintext.")
+    private @Nullable Boolean tls;
+
     @Mixin
     private BesideOption beside = new BesideOption();
 
@@ -83,7 +89,7 @@ final class ClusterUp implements Callable<Integer> {
         // Of each restore another: what was said by one restored cluster must not be taken for another's.
         String clusterId =
                 ClusterPlan.LOCAL + '-' + UUID.randomUUID().toString().substring(0, 8);
-        ClusterPlan plan = new ClusterPlan(former.nodeCount(), former.portOffset(), clusterId);
+        ClusterPlan plan = new ClusterPlan(former.nodeCount(), former.portOffset(), clusterId, former.tls());
         NodeRestore.Ended ended;
         try (ProgressLine progress = session.progress()) {
             ended = LocalCluster.restore(
@@ -93,6 +99,7 @@ final class ClusterUp implements Callable<Integer> {
                     session.nodeDistribution(),
                     file.toAbsolutePath(),
                     beside.isAllowed(),
+                    session.clock(),
                     progress::step);
         }
         BackupCommand.requireDone(ended);
@@ -110,7 +117,8 @@ final class ClusterUp implements Callable<Integer> {
                 ? portOffset
                 : existing.map(ClusterPlan::portOffset).orElse(0);
         String clusterId = existing.map(ClusterPlan::clusterId).orElse(ClusterPlan.LOCAL);
-        return new ClusterPlan(nodeCount, offset, clusterId);
+        boolean withTls = tls != null ? tls : existing.map(ClusterPlan::tls).orElse(false);
+        return new ClusterPlan(nodeCount, offset, clusterId, withTls);
     }
 
     private void print(LocalCluster cluster, ClusterReport report) {
@@ -121,6 +129,9 @@ final class ClusterUp implements Callable<Integer> {
         terminal.answer("");
         terminal.answer(style.paint(Tone.GOOD, "The cluster is up") + ": " + leader + " leads. Files are in "
                 + cluster.root() + ".");
+        cluster.findRoots()
+                .ifPresent(roots -> terminal.answer(
+                        "It requires TLS. registryctl finds the CA by itself; other clients need " + roots + "."));
         terminal.answer("");
         terminal.answer("Try next:");
         Stream.of(

@@ -39,6 +39,9 @@ final class Examples {
         backup verify registry.backup
         backup inspect registry.backup
         backup restore registry.backup --config node.yaml
+        certs init certs --cluster prod n1=host1 n2=host2 n3=host3
+        certs add certs n4=host4,10.0.0.4
+        certs renew certs
         transfer-leadership n2
         chaos --faults 8 --kinds kill,pause
         completion

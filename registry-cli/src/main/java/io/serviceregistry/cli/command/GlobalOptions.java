@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -26,6 +27,14 @@ public final class GlobalOptions {
             description =
                     "The nodes to talk to, several with commas. Default: REGISTRY_ADDRESSES, then the local cluster.")
     private List<String> addresses = new ArrayList<>();
+
+    @Option(
+            names = "--ca",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description =
+                    "Speak TLS, and trust the CA in this PEM file; 'system' for the JVM's roots. Default: REGISTRY_CA, then the local cluster's.")
+    private @Nullable String ca;
 
     @Option(
             names = "--dir",
@@ -61,6 +70,10 @@ public final class GlobalOptions {
     @Nullable
     Path dir() {
         return dir;
+    }
+
+    Optional<String> ca() {
+        return Optional.ofNullable(ca);
     }
 
     Duration timeout() {

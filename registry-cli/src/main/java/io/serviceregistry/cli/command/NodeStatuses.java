@@ -6,6 +6,7 @@ import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.cli.output.NodeJson;
 import io.serviceregistry.cli.output.NodeText;
 import io.serviceregistry.cli.output.WriteJson;
+import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,8 +43,9 @@ final class NodeStatuses implements Callable<Integer> {
         List<String> addresses = nodes.isEmpty() ? session.allAddresses() : nodes;
         Map<String, NodeStatus> answers = new LinkedHashMap<>();
         Map<String, String> errors = new LinkedHashMap<>();
-        try (RegistryClient client =
-                session.connectToEach(addresses, session.options().timeout())) {
+        Optional<ClientTls> tls =
+                nodes.isEmpty() ? session.trust().find() : session.trust().findFor(nodes);
+        try (RegistryClient client = session.connectToEach(addresses, tls.orElse(null))) {
             Map<String, CompletableFuture<NodeStatus>> asked = new LinkedHashMap<>();
             addresses.forEach(address -> asked.put(address, client.async().status(address)));
             asked.forEach((address, answer) -> {

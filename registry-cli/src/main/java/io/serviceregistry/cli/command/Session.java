@@ -9,9 +9,9 @@ import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.cli.output.ProgressLine;
 import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.time.Clock;
+import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.RegistryClient;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -102,23 +102,27 @@ public final class Session {
         return connect(allAddresses());
     }
 
-    /** A client of these nodes: any of them may answer a call. */
+    /** A client of these nodes, which {@link Addresses} has found: any of them may answer a call. */
     RegistryClient connect(List<String> addresses) {
-        return RegistryClient.builder()
-                .name("registryctl")
-                .addresses(addresses)
-                .callDeadline(options.timeout())
-                .build();
+        return client(addresses, trust().find().orElse(null)).build();
     }
 
     /** A client for asking these nodes each for itself: one attempt may take all the time, for no other node will do. */
-    RegistryClient connectToEach(List<String> addresses, Duration limit) {
-        return RegistryClient.builder()
+    RegistryClient connectToEach(List<String> addresses, @Nullable ClientTls tls) {
+        return client(addresses, tls).attemptTimeout(options.timeout()).build();
+    }
+
+    /** Which CA counts for which nodes. */
+    Trust trust() {
+        return new Trust(surroundings, this);
+    }
+
+    private RegistryClient.Builder client(List<String> addresses, @Nullable ClientTls tls) {
+        RegistryClient.Builder client = RegistryClient.builder()
                 .name("registryctl")
                 .addresses(addresses)
-                .callDeadline(limit)
-                .attemptTimeout(limit)
-                .build();
+                .callDeadline(options.timeout());
+        return tls == null ? client : client.tls(tls);
     }
 
     /** The local cluster, running or not; empty when there is none. */

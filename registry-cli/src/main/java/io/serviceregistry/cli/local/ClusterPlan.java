@@ -11,8 +11,9 @@ import java.util.stream.IntStream;
  * @param nodeCount 3 or 5
  * @param portOffset added to every port
  * @param clusterId of which cluster the nodes are; fixed as well
+ * @param tls whether the nodes require TLS; changes while all are stopped
  */
-public record ClusterPlan(int nodeCount, int portOffset, String clusterId) {
+public record ClusterPlan(int nodeCount, int portOffset, String clusterId, boolean tls) {
     /** Of a cluster that began with an empty registry. */
     public static final String LOCAL = "local";
 
@@ -22,6 +23,11 @@ public record ClusterPlan(int nodeCount, int portOffset, String clusterId) {
     /** Of a cluster that begins with an empty registry. */
     public ClusterPlan(int nodeCount, int portOffset) {
         this(nodeCount, portOffset, LOCAL);
+    }
+
+    /** Of a cluster that speaks plaintext. */
+    public ClusterPlan(int nodeCount, int portOffset, String clusterId) {
+        this(nodeCount, portOffset, clusterId, false);
     }
 
     public ClusterPlan {
@@ -36,7 +42,12 @@ public record ClusterPlan(int nodeCount, int portOffset, String clusterId) {
 
     /** The same cluster at other ports. */
     public ClusterPlan elsewhere(int otherPortOffset) {
-        return new ClusterPlan(nodeCount, otherPortOffset, clusterId);
+        return new ClusterPlan(nodeCount, otherPortOffset, clusterId, tls);
+    }
+
+    /** The same cluster with or without TLS. */
+    public ClusterPlan withTls(boolean required) {
+        return new ClusterPlan(nodeCount, portOffset, clusterId, required);
     }
 
     /** The nodes in the order of their ids. */

@@ -41,17 +41,21 @@ public final class LocalCluster {
         return folder.findPlan().map(plan -> new LocalCluster(folder, plan, clock));
     }
 
-    /** The cluster that lives in the folder, made now if there is none. Once it has data, another plan is refused. */
+    /** The cluster that lives in the folder, made now if there is none. Once it has data, only TLS may change. */
     public static LocalCluster findOrCreate(StateFolder folder, ClusterPlan wanted, Clock clock) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             Optional<ClusterPlan> existing = folder.findPlan();
             if (existing.isEmpty() || !folder.hasData(existing.get())) {
                 folder.create(wanted);
-            } else if (!existing.get().equals(wanted)) {
+            } else if (!existing.get().withTls(wanted.tls()).equals(wanted)) {
                 throw new LocalClusterException("the cluster in " + folder.root() + " has "
                         + existing.get().nodeCount() + " nodes and port offset "
                         + existing.get().portOffset()
                         + "; use another --dir, or delete it with 'cluster down --delete-data'");
+            } else if (existing.get().tls() != wanted.tls()) {
+                new LocalCluster(folder, existing.get(), clock)
+                        .requireStopped("to turn TLS on or off, run 'cluster down' first: the data stays");
+                folder.create(wanted);
             }
             return new LocalCluster(folder, wanted, clock);
         }
@@ -72,6 +76,7 @@ public final class LocalCluster {
             Path distribution,
             Path backup,
             boolean beside,
+            Clock clock,
             Consumer<String> steps) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             Optional<ClusterPlan> existing = folder.findPlan();
@@ -80,6 +85,7 @@ public final class LocalCluster {
                         + " has data; restore to another --dir, or delete it with 'cluster down --delete-data'");
             }
             folder.create(wanted);
+            LocalCertificates.provide(folder.certs(), wanted, clock.now());
             NodeRestore.Ended ended = null;
             for (LocalNode node : wanted.nodes()) {
                 NodeFolder files = folder.of(node);
@@ -112,6 +118,16 @@ public final class LocalCluster {
         return folder.root();
     }
 
+    /** The file of its CA; empty when it speaks plaintext. */
+    public Optional<Path> findRoots() {
+        return plan.tls() ? Optional.of(folder.certs().roots()) : Optional.empty();
+    }
+
+    /** Where none of its processes is, nodes that were started in another way may have its ports. */
+    public boolean isRunning() {
+        return processes().stream().anyMatch(process -> process.state() != NodeProcess.State.STOPPED);
+    }
+
     /** The processes of all nodes, in the order of their ids. */
     public List<NodeProcess> processes() {
         return plan.nodes().stream().map(this::process).toList();
@@ -133,6 +149,7 @@ public final class LocalCluster {
     public List<NodeProcess> start(
             List<LocalNode> nodes, NodeJvm jvm, Path distribution, Optional<Supervision> supervision) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
+            LocalCertificates.provide(folder.certs(), plan, clock.now());
             nodes.forEach(this::resumeIfPaused);
             nodes.forEach(node -> process(node).allowRestarts()); // a command that was cut short may have left that
             List<NodeProcess> stopped = nodes.stream()

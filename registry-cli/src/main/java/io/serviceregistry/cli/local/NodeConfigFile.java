@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.local;
 
+import io.serviceregistry.cli.certs.CertsFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,8 @@ final class NodeConfigFile {
     /** Writes it, replacing the former. */
     static void write(ClusterPlan plan, LocalNode node, NodeFolder folder) throws IOException {
         Files.createDirectories(folder.root());
-        Files.writeString(folder.config(), yaml(plan, node, folder.data()));
+        String tls = plan.tls() ? tls(folder.certs(), node) : "";
+        Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls);
     }
 
     /** The configuration of one node: the cluster as all nodes know it, then the node itself. */
@@ -28,6 +30,13 @@ final class NodeConfigFile {
         yaml.append("node:\n  id: ").append(node.id());
         yaml.append("\n  data-dir: ").append(quoted(data.toString())).append('\n');
         return yaml.toString();
+    }
+
+    private static String tls(CertsFolder certs, LocalNode node) {
+        return "tls:\n  mode: required"
+                + "\n  cert: " + quoted(certs.certificateOf(node.id()).toString())
+                + "\n  key: " + quoted(certs.keyOf(node.id()).toString())
+                + "\n  ca: " + quoted(certs.rootsOf(node.id()).toString()) + '\n';
     }
 
     private static String quoted(String value) {

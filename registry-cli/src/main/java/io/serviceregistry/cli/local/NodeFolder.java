@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.local;
 
+import io.serviceregistry.cli.certs.CertsFolder;
 import java.nio.file.Path;
 
 /**
@@ -66,5 +67,10 @@ public record NodeFolder(Path root) {
     /** The jars of the running node: a build must not replace them under its feet. */
     public Path lib() {
         return root.resolve("lib");
+    }
+
+    /** The certificates of its cluster. */
+    CertsFolder certs() {
+        return new CertsFolder(root.resolveSibling(StateFolder.CERTS));
     }
 }

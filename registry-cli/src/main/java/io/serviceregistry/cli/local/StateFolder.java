@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.local;
 
+import io.serviceregistry.cli.certs.CertsFolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,6 +23,8 @@ public record StateFolder(Path root) {
     private static final String NODES = "nodes";
     private static final String PORT_OFFSET = "port-offset";
     private static final String CLUSTER_ID = "cluster-id";
+    private static final String TLS = "tls";
+    static final String CERTS = "certs";
 
     public StateFolder {
         root = root.toAbsolutePath().normalize();
@@ -39,7 +42,8 @@ public record StateFolder(Path root) {
             return Optional.of(new ClusterPlan(
                     number(properties, NODES),
                     number(properties, PORT_OFFSET),
-                    properties.getProperty(CLUSTER_ID, ClusterPlan.LOCAL)));
+                    properties.getProperty(CLUSTER_ID, ClusterPlan.LOCAL),
+                    Boolean.parseBoolean(properties.getProperty(TLS))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (IllegalArgumentException e) {
@@ -47,14 +51,28 @@ public record StateFolder(Path root) {
         }
     }
 
+    /** Its certificates. They are the cluster's own exactly while its plan has TLS. */
+    CertsFolder certs() {
+        return new CertsFolder(root.resolve(CERTS));
+    }
+
     /** Makes this the folder of a cluster. */
     void create(ClusterPlan plan) {
+        boolean hadTls = findPlan().map(ClusterPlan::tls).orElse(false);
+        if (plan.tls() && !hadTls && Files.exists(certs().root())) {
+            throw new LocalClusterException(
+                    certs().root() + " is not of the local cluster; move it, or use another --dir");
+        }
         Properties properties = new Properties();
         properties.setProperty(NODES, Integer.toString(plan.nodeCount()));
         properties.setProperty(PORT_OFFSET, Integer.toString(plan.portOffset()));
         properties.setProperty(CLUSTER_ID, plan.clusterId());
+        properties.setProperty(TLS, Boolean.toString(plan.tls()));
         try {
             Files.createDirectories(root);
+            if (hadTls && !plan.tls()) {
+                deleteTree(certs().root());
+            }
             try (OutputStream out = Files.newOutputStream(root.resolve(PLAN))) {
                 properties.store(out, "The local cluster, as registryctl started it.");
             }
@@ -81,6 +99,9 @@ public record StateFolder(Path root) {
         try {
             for (LocalNode node : plan.nodes()) {
                 deleteTree(of(node).root());
+            }
+            if (plan.tls()) {
+                deleteTree(certs().root());
             }
             Files.deleteIfExists(root.resolve(PLAN));
             Files.deleteIfExists(root.resolve(ClusterLock.FILE));

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.outcome;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.serviceregistry.cli.certs.CertsException;
 import io.serviceregistry.cli.compose.ComposeException;
 import io.serviceregistry.cli.local.LocalClusterException;
 import io.serviceregistry.cli.output.Printable;
@@ -41,6 +42,9 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
         }
         if (thrown instanceof ComposeException compose) {
             return new ErrorReport(ExitCode.FAILED, "COMPOSE", oneLine(compose), Map.of());
+        }
+        if (thrown instanceof CertsException certs) {
+            return new ErrorReport(ExitCode.FAILED, "CERTS", firstLine(certs), Map.of());
         }
         if (thrown instanceof LocalClusterException local) {
             return new ErrorReport(ExitCode.FAILED, "LOCAL_CLUSTER", oneLine(local), Map.of());
@@ -107,9 +111,12 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
         };
     }
 
-    /** Silence is the one failure that a longer wait may help. */
+    /** Names the option that may help. Silence is the one failure that a longer wait may. */
     private static String withHint(RegistryException refused) {
         String line = oneLine(refused);
+        if (line.contains("requires TLS")) {
+            return line + "; --ca or REGISTRY_CA names the file of the CA";
+        }
         return line.contains("no answer within ") ? line + "; --timeout sets how long to wait" : line;
     }
 

@@ -8,6 +8,7 @@ import io.serviceregistry.cli.cluster.MemberReport;
 import io.serviceregistry.cli.local.Restarts;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.StateAgreement;
+import io.serviceregistry.client.TlsStatus;
 import java.util.Locale;
 
 /** Nodes as {@code cluster status} and {@code status} print them. */
@@ -37,6 +38,7 @@ public final class NodeJson {
             one.put("restarts", restarts == null ? null : restarts.count());
             putAgreement(one, member);
             putLevels(one, member);
+            one.set("tls", member.status() == null ? null : tls(member.status().tls()));
         }
         return json;
     }
@@ -97,6 +99,7 @@ public final class NodeJson {
                     .put("digest", divergence.digest())
                     .put("majority_digest", divergence.majorityDigest().isEmpty() ? null : divergence.majorityDigest());
         }
+        json.set("tls", tls(status.tls()));
         return json;
     }
 
@@ -107,5 +110,18 @@ public final class NodeJson {
                 .put("address", address)
                 .put("ready", false)
                 .put("error", error);
+    }
+
+    /** The expiry is no {@code ..._at_millis}: those are registry time. */
+    private static ObjectNode tls(TlsStatus tls) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("mode", tls.mode().name().toLowerCase(Locale.ROOT))
+                .put(
+                        "certificate_expires_at",
+                        tls.certificateExpiresAt() == null
+                                ? null
+                                : tls.certificateExpiresAt().toString())
+                .put("plaintext_beyond_loopback", tls.plaintextBeyondLoopback());
     }
 }

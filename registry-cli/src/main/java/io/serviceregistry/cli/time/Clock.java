@@ -1,11 +1,15 @@
 package io.serviceregistry.cli.time;
 
 import java.time.Duration;
+import java.time.Instant;
 
-/** Elapsed time and waiting, so that a test can do without either. */
+/** Time and waiting, so that a test can do without either. */
 public interface Clock {
     /** A monotonic number of nanoseconds, comparable only within this process. */
     long monotonicNanos();
+
+    /** Wall time, for the dates of certificates. */
+    Instant now();
 
     /**
      * Waits.

@@ -1,12 +1,18 @@
 package io.serviceregistry.cli.time;
 
 import java.time.Duration;
+import java.time.Instant;
 
 /** The machine's clock. */
 public final class SystemClock implements Clock {
     @Override
     public long monotonicNanos() {
         return System.nanoTime();
+    }
+
+    @Override
+    public Instant now() {
+        return Instant.now();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.testkit;
 
 import io.serviceregistry.cli.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waiting moves this clock, and takes no time. */
@@ -25,6 +26,11 @@ public final class ManualClock implements Clock {
     @Override
     public synchronized long monotonicNanos() {
         return nanos;
+    }
+
+    @Override
+    public synchronized Instant now() {
+        return Instant.parse("2026-01-01T00:00:00Z").plusNanos(nanos);
     }
 
     @Override

@@ -1,0 +1,53 @@
+package io.serviceregistry.cli.command;
+
+import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.certs.NodeNames;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** For whom certificates are to be made, and where. */
+final class CertifiedNodes {
+    @Parameters(index = "0", paramLabel = "DIR", description = "The folder of the CA.")
+    private Path dir = Path.of("");
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "NODE=HOSTS",
+            description = {
+                "A node's id, and its DNS names and IP addresses with commas.",
+                "Clients also use the hosts in cluster.members."
+            })
+    private List<String> nodes = new ArrayList<>();
+
+    @Option(
+            names = "--host",
+            split = ",",
+            paramLabel = "HOST",
+            description = "A host of all these nodes, such as localhost or a load balancer.")
+    private List<String> commonHosts = new ArrayList<>();
+
+    CertsFolder folder() {
+        if (dir.toString().matches("[^/]+=[^/]+")) {
+            throw new IllegalArgumentException("DIR: '" + dir + "' (expected: a folder, before the nodes)");
+        }
+        return new CertsFolder(dir);
+    }
+
+    List<NodeNames> in(String clusterId) {
+        return nodes.stream().map(node -> names(clusterId, node)).toList();
+    }
+
+    private NodeNames names(String clusterId, String node) {
+        String[] idAndHosts = node.split("=", 2);
+        Stream<String> own = idAndHosts.length == 1 ? Stream.empty() : Stream.of(idAndHosts[1].split(",", -1));
+        return new NodeNames(
+                clusterId,
+                idAndHosts[0],
+                Stream.concat(own, commonHosts.stream()).toList());
+    }
+}

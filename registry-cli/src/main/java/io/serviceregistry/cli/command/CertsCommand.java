@@ -1,0 +1,158 @@
+package io.serviceregistry.cli.command;
+
+import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.certs.NodeCertificate;
+import io.serviceregistry.cli.certs.NodeNames;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.cli.output.CertsJson;
+import io.serviceregistry.cli.output.CertsText;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Certificates for the nodes of a cluster. */
+@Command(name = "certs", description = "Make and renew the TLS certificates of nodes. Needs no registry.")
+final class CertsCommand extends CommandGroup {
+    /** Makes the CA. */
+    @Command(
+            name = "init",
+            description = {
+                "Make a CA for ten years, and a certificate for each node for 90 days.",
+                "Each node gets a folder in DIR with all that it needs. Never replaces a CA."
+            })
+    static final class Init implements Callable<Integer> {
+        private final Session session;
+
+        @Mixin
+        private CertifiedNodes nodes = new CertifiedNodes();
+
+        @Option(names = "--cluster", required = true, paramLabel = "ID", description = "The nodes' cluster.id.")
+        private String clusterId = "";
+
+        Init(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            CertsFolder folder = nodes.folder();
+            List<NodeCertificate> issued =
+                    folder.init(nodes.in(clusterId), session.clock().now());
+            return answer(session, folder, issued, CertsText.howToUse(folder, issued.get(0)));
+        }
+    }
+
+    /** Issues for more nodes. */
+    @Command(name = "add", description = "Make a certificate for another node, with the CA in DIR.")
+    static final class Add implements Callable<Integer> {
+        private final Session session;
+
+        @Mixin
+        private CertifiedNodes nodes = new CertifiedNodes();
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "ID",
+                description = "Its cluster.id; default: that of the nodes in DIR.")
+        private @Nullable String clusterId;
+
+        @Option(names = "--force", description = "Replace a node's certificate, as when its hosts change.")
+        private boolean force;
+
+        Add(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            CertsFolder folder = withCa(nodes.folder());
+            List<NodeNames> added = nodes.in(clusterId == null ? clusterOf(folder) : clusterId);
+            for (NodeNames node : added) {
+                Path file = folder.certificateOf(node.nodeId());
+                if (!force && Files.exists(file)) {
+                    throw new CliException(
+                            ExitCode.USAGE, "FILE_EXISTS", file + " is there already; --force replaces it");
+                }
+            }
+            List<NodeCertificate> issued = folder.issue(added, session.clock().now());
+            return answer(session, folder, issued, CertsText.howToUse(folder, issued.get(0)));
+        }
+
+        private static String clusterOf(CertsFolder folder) {
+            List<String> ids = folder.nodeIds().stream()
+                    .map(id -> folder.read(id).names().clusterId())
+                    .distinct()
+                    .toList();
+            if (ids.size() != 1) {
+                throw new CliException(
+                        ExitCode.USAGE,
+                        "USAGE",
+                        folder.root() + " has nodes of " + ids.size() + " clusters: name one with --cluster");
+            }
+            return ids.get(0);
+        }
+    }
+
+    /** Issues anew. */
+    @Command(
+            name = "renew",
+            description = "Give the nodes in DIR new keys and certificates of the same names, for 90 days.")
+    static final class RenewAll implements Callable<Integer> {
+        private final Session session;
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "The folder of the CA.")
+        private Path dir = Path.of("");
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "ID",
+                description = "For this cluster.id from now on, as a restored cluster needs it.")
+        private @Nullable String clusterId;
+
+        RenewAll(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            CertsFolder folder = withCa(new CertsFolder(dir));
+            List<NodeNames> nodes = folder.nodeIds().stream()
+                    .map(id -> folder.read(id).names())
+                    .map(names -> clusterId == null ? names : names.inCluster(clusterId))
+                    .toList();
+            if (nodes.isEmpty()) {
+                throw new CliException(
+                        ExitCode.NOT_FOUND, "NO_FILE", dir + " has no node's folder: make one with 'certs add'");
+            }
+            return answer(
+                    session,
+                    folder,
+                    folder.issue(nodes, session.clock().now()),
+                    List.of("Give each node its folder again. It takes the new files without a restart."));
+        }
+    }
+
+    private static CertsFolder withCa(CertsFolder folder) {
+        if (!folder.hasCa()) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND, "NO_FILE", folder.root() + " has no CA: make one with 'certs init'");
+        }
+        return folder;
+    }
+
+    private static int answer(Session session, CertsFolder folder, List<NodeCertificate> issued, List<String> advice) {
+        session.answer(CertsJson.of(folder, issued), () -> {
+            session.terminal().answer(CertsText.table(issued));
+            session.terminal().answer("");
+            session.terminal().answer(advice);
+        });
+        return 0;
+    }
+}

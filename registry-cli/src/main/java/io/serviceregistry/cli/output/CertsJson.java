@@ -1,0 +1,31 @@
+package io.serviceregistry.cli.output;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.certs.NodeCertificate;
+import io.serviceregistry.cli.certs.NodeNames;
+import java.util.List;
+
+/** Certificates that were just made, as scripts see them. */
+public final class CertsJson {
+    private CertsJson() {}
+
+    /** The answer of every command of {@code certs}. */
+    public static ObjectNode of(CertsFolder folder, List<NodeCertificate> issued) {
+        ObjectNode json = WriteJson.empty().put("ca", folder.roots().toString());
+        ArrayNode nodes = json.putArray("nodes");
+        for (NodeCertificate certificate : issued) {
+            NodeNames names = certificate.names();
+            ArrayNode hosts = nodes.addObject()
+                    .put("id", names.nodeId())
+                    .put("cluster", names.clusterId())
+                    .put("cert", folder.certificateOf(names.nodeId()).toString())
+                    .put("key", folder.keyOf(names.nodeId()).toString())
+                    .put("expires_at", certificate.expiresAt().toString())
+                    .putArray("hosts");
+            names.hosts().forEach(hosts::add);
+        }
+        return json;
+    }
+}

@@ -1,0 +1,38 @@
+package io.serviceregistry.cli.output;
+
+import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.certs.NodeCertificate;
+import io.serviceregistry.cli.certs.NodeNames;
+import java.util.List;
+
+/** Certificates that were just made, as people see them. */
+public final class CertsText {
+    private CertsText() {}
+
+    /** One line for each. */
+    public static Table table(List<NodeCertificate> issued) {
+        Table table = new Table("NODE", "CLUSTER", "EXPIRES", "HOSTS");
+        for (NodeCertificate certificate : issued) {
+            NodeNames names = certificate.names();
+            table.row(
+                    names.nodeId(),
+                    names.clusterId(),
+                    certificate.expiresAt().toString(),
+                    String.join(", ", names.hosts()));
+        }
+        return table;
+    }
+
+    /** Who gets which file. */
+    public static List<String> howToUse(CertsFolder folder, NodeCertificate example) {
+        String id = example.names().nodeId();
+        return List.of(
+                "Give each node its folder, and name the files in its configuration:",
+                "  tls:",
+                "    mode: required",
+                "    cert: " + folder.certificateOf(id).toAbsolutePath(),
+                "    key: " + folder.keyOf(id).toAbsolutePath(),
+                "    ca: " + folder.rootsOf(id).toAbsolutePath(),
+                "Clients need " + folder.roots() + ". Keep " + folder.caKey() + " to yourself.");
+    }
+}

@@ -1,0 +1,72 @@
+package io.serviceregistry.cli.output;
+
+import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.cluster.MemberReport;
+import io.serviceregistry.client.TlsMode;
+import io.serviceregistry.client.TlsStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** How a cluster uses TLS, as people see it. */
+public final class TlsText {
+    private static final Duration SOON = Duration.ofDays(14); // outlasts a holiday
+
+    private TlsText() {}
+
+    /** Modes and days left, then warnings; nothing for plaintext on loopback. */
+    public static List<String> lines(ClusterReport report, Instant now, Style style) {
+        Map<String, TlsStatus> nodes = new LinkedHashMap<>();
+        for (MemberReport member : report.members()) {
+            if (member.status() != null) {
+                nodes.put(member.id(), member.status().tls());
+            }
+        }
+        List<String> lines = new ArrayList<>();
+        if (nodes.values().stream().anyMatch(tls -> tls.mode() != TlsMode.OFF)) {
+            lines.add(nodes.entrySet().stream()
+                    .map(node -> node.getKey() + ' ' + summary(node.getValue(), now))
+                    .collect(Collectors.joining(", ", "TLS: ", ".")));
+        }
+        String warning = style.paint(Tone.ATTENTION, "Warning") + ": ";
+        String ending = ids(
+                nodes,
+                tls -> tls.certificateExpiresAt() != null
+                        && tls.certificateExpiresAt().isBefore(now.plus(SOON)));
+        if (!ending.isEmpty()) {
+            lines.add(warning + "certificates with less than " + SOON.toDays() + " days left: " + ending
+                    + ". Renew them.");
+        }
+        String open = ids(nodes, TlsStatus::plaintextBeyondLoopback);
+        if (!open.isEmpty()) {
+            lines.add(warning + "plaintext is taken beyond loopback by " + open + "; see docs/security.md.");
+        }
+        return lines;
+    }
+
+    private static String summary(TlsStatus tls, Instant now) {
+        String mode = tls.mode().name().toLowerCase(Locale.ROOT);
+        Instant end = tls.certificateExpiresAt();
+        if (end == null) {
+            return mode;
+        }
+        if (end.isBefore(now)) {
+            return mode + " (expired)";
+        }
+        long days = Duration.between(now, end).toDays();
+        return mode + " (" + days + (days == 1 ? " day" : " days") + " left)";
+    }
+
+    private static String ids(Map<String, TlsStatus> nodes, Predicate<TlsStatus> wanted) {
+        return nodes.entrySet().stream()
+                .filter(node -> wanted.test(node.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.joining(", "));
+    }
+}

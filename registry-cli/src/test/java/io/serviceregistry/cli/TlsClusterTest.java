@@ -1,0 +1,35 @@
+package io.serviceregistry.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.cli.RegistryctlScript.Run;
+import io.serviceregistry.node.testkit.LongForm;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A local cluster that requires TLS, as a newcomer starts and uses it. */
+@LongForm
+class TlsClusterTest {
+    @Test
+    void oneOptionIsAllItTakes(@TempDir Path temporary) throws Exception {
+        try (RegistryctlScript ctl = new RegistryctlScript(temporary)) {
+            Run up = done(ctl, "cluster up --tls -o json --port-offset " + RegistryctlScript.PORT_OFFSET);
+            assertThat(up.json().findValuesAsText("mode")).containsExactly("required", "required", "required");
+
+            done(ctl, "register payments --id p1 --ttl none");
+            String n2 = up.member("n2").get("grpc").asText();
+            assertThat(done(ctl, "watch payments --once --address " + n2).out()).contains("p1");
+            assertThat(done(ctl, "backup save registry.backup").out()).contains("Saved 1 instances");
+
+            Run withoutCa = ctl.run("status", n2, "--dir", "elsewhere");
+            assertThat(withoutCa.exitCode()).as(withoutCa.toString()).isEqualTo(4);
+        }
+    }
+
+    private static Run done(RegistryctlScript ctl, String line) throws Exception {
+        Run run = ctl.run((line + " --timeout 60s").split(" "));
+        assertThat(run.exitCode()).as(run.toString()).isZero();
+        return run;
+    }
+}
