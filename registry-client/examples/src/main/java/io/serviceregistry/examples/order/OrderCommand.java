@@ -77,8 +77,7 @@ public final class OrderCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        RegistryClient client =
-                RegistryClient.builder().addresses(registry.addresses()).build();
+        RegistryClient client = registry.connect();
         RegistrationNews news = new RegistrationNews(this::say);
         client.keepRegistered(
                 InstanceSpec.of(InstanceKey.of("order", id)), RegistrationOptions.DEFAULT.withListener(news));

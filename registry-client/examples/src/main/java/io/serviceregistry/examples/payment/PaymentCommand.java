@@ -78,8 +78,7 @@ public final class PaymentCommand implements Callable<Integer> {
         say("process " + ProcessHandle.current().pid() + " takes calls at " + address);
 
         // Only now, as calls are answered. It stays registered from here on, whatever becomes of the registry.
-        RegistryClient client =
-                RegistryClient.builder().addresses(registry.addresses()).build();
+        RegistryClient client = registry.connect();
         RegistrationNews news = new RegistrationNews(this::say);
         Registration registration = client.keepRegistered(
                 InstanceSpec.of(InstanceKey.of("payment", id))

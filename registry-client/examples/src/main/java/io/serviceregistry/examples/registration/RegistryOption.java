@@ -1,6 +1,10 @@
 package io.serviceregistry.examples.registration;
 
+import io.serviceregistry.client.ClientTls;
+import io.serviceregistry.client.RegistryClient;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Where the registry is. The client needs one node that answers to find the others; all of them are better. */
@@ -14,8 +18,27 @@ public final class RegistryOption {
             description = "The nodes of the registry; default: those of 'registryctl cluster up'.")
     private List<String> addresses = List.of();
 
-    /** The nodes. */
-    public List<String> addresses() {
-        return addresses;
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            defaultValue = "${env:REGISTRY_CA:-}",
+            description = {
+                "Speak TLS to the registry, and trust this CA; 'system' for the JVM's roots.",
+                "Default: REGISTRY_CA, then that of 'registryctl cluster up --tls'."
+            })
+    private String ca = "";
+
+    /** A client of these nodes. */
+    public RegistryClient connect() {
+        RegistryClient.Builder client = RegistryClient.builder().addresses(addresses);
+        findTls().ifPresent(client::tls);
+        return client.build();
+    }
+
+    private Optional<ClientTls> findTls() {
+        if (ca.isBlank()) {
+            return LocalCa.find(addresses).map(ClientTls::trusting);
+        }
+        return Optional.of(ca.equals("system") ? ClientTls.trustingJvmRoots() : ClientTls.trusting(Path.of(ca)));
     }
 }
