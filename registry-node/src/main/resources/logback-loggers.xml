@@ -10,4 +10,6 @@
   <logger name="org.apache.ratis.server.impl.LeaderElection" level="WARN"/>
   <!-- The HTTP library registers its meters once for each server of a process, with a registry that keeps none of them. -->
   <logger name="io.micrometer.core.instrument.MeterRegistry" level="ERROR"/>
+  <!-- A line for each reader who is cut off. -->
+  <logger name="io.netty.handler.ssl.SslHandler" level="ERROR"/>
 </included>

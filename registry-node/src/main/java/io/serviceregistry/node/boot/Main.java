@@ -67,6 +67,8 @@ public final class Main {
 
     private static void run(NodeConfig config) throws StartException, InterruptedException {
         LogSetup.apply(config.log());
+        // One connection of TLS 1.2 could ask for handshakes without end. HTTP/2 forbids it (RFC 9113, 9.2.1).
+        System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         FaultHandler faults = new HaltingFaultHandler(kind -> ExitCode.of(kind).number());
         UncaughtExceptions uncaught = new UncaughtExceptions(faults);
         Thread.setDefaultUncaughtExceptionHandler(uncaught);

@@ -40,6 +40,7 @@ final class PeerLink {
     private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
     private final ManagedChannel channel;
+    private final boolean dialsTls;
     private final Clock clock;
     private final Object lock = new Object();
     private long reconnectedAtNanos;
@@ -54,7 +55,8 @@ final class PeerLink {
     @SuppressWarnings("deprecation") // gRPC has no other way to give one channel a resolver of its own
     PeerLink(String nodeId, Address address, Tls tls, Clock clock, Duration connectWithin) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(PeerResolver.TARGET);
-        if (tls.mode().dialsTls()) {
+        this.dialsTls = tls.mode().dialsTls();
+        if (dialsTls) {
             builder.sslContext(CurrentContext.toNodes(tls)).overrideAuthority(nodeId);
         } else {
             builder.usePlaintext();
@@ -136,6 +138,11 @@ final class PeerLink {
     }
 
     private void leaveSilence(long nowNanos) {
+        if (dialsTls && channel.getState(false) != ConnectivityState.READY) {
+            // A handshake is no silence: on a busy machine it takes seconds. Netty ends it after ten.
+            answered();
+            return;
+        }
         synchronized (lock) {
             if (silentSinceNanos == null) {
                 silentSinceNanos = nowNanos;
