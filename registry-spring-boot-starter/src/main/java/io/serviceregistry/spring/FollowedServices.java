@@ -9,6 +9,7 @@ import io.serviceregistry.client.ServicesQuery;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
+import io.serviceregistry.client.balance.PanicRule;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -94,7 +95,12 @@ final class FollowedServices {
             throw new IllegalStateException(
                     "The instances of " + view.query().service() + " are not known: " + why(view));
         }
-        return snapshot.healthy().stream()
+        return toCall(snapshot);
+    }
+
+    /** Spring's balancers know nothing of holds: they get whom the client's own would call. */
+    static List<ServiceInstance> toCall(ServiceSnapshot snapshot) {
+        return PanicRule.never().select(snapshot.healthy()).instances().stream()
                 .flatMap(instance -> FoundInstance.of(instance).stream())
                 .toList();
     }
