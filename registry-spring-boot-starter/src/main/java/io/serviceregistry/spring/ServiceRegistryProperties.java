@@ -15,6 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether the application uses the registry at all.
  * @param addresses Nodes of the registry, host:port. Any of them will do; others are learned from the cluster.
+ * @param ca PEM file with the roots that vouch for the nodes. With it the application speaks TLS to them.
  * @param namespace Namespace that the application is registered in and finds others in.
  * @param registration How the application is registered.
  * @param instance What others learn of this instance.
@@ -26,6 +27,8 @@ record ServiceRegistryProperties(
 
         @DefaultValue({"127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403"})
         List<String> addresses,
+
+        @Nullable Path ca,
 
         @DefaultValue("default") String namespace,
         @DefaultValue Registering registration,

@@ -129,6 +129,16 @@ class AutoConfigurationTest {
     }
 
     @Test
+    void rootsThatAreNotThereAreNamedWithTheirProperty() {
+        application
+                .withPropertyValues("serviceregistry.ca=/nowhere/ca.pem")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("serviceregistry.ca", "is not there"));
+    }
+
+    @Test
     void anAddressThatIsNoneIsNamedWithItsProperty() {
         application
                 .withPropertyValues("serviceregistry.addresses=registry-1:7401, http://registry-2")
