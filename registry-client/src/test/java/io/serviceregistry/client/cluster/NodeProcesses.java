@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * A cluster of real node processes on free ports of 127.0.0.1, from the node's distribution. Ends only the processes that
@@ -34,7 +35,7 @@ public final class NodeProcesses implements AutoCloseable {
     private static final Duration TO_FOUND = Duration.ofMinutes(3);
 
     private final Path directory;
-    private final String settings;
+    private final UnaryOperator<String> settings;
     private final String host;
     private final String clientHost;
     private final List<Member> members = new ArrayList<>();
@@ -55,15 +56,20 @@ public final class NodeProcesses implements AutoCloseable {
      * listen there and pass on what comes.
      */
     NodeProcesses(int nodes, Path directory, String settings, String clientHost) {
-        this(nodes, directory, settings, HOST, clientHost);
+        this(nodes, directory, id -> settings, HOST, clientHost);
+    }
+
+    /** Starts a cluster whose nodes have settings of their own, which are asked for at each start. */
+    NodeProcesses(int nodes, Path directory, UnaryOperator<String> settings) {
+        this(nodes, directory, settings, HOST, HOST);
     }
 
     /** Starts a cluster that is at home at the loopback address of IPv6, and nowhere else. */
     public static NodeProcesses onIpv6(int nodes, Path directory) {
-        return new NodeProcesses(nodes, directory, "", IPV6_HOST, IPV6_HOST);
+        return new NodeProcesses(nodes, directory, id -> "", IPV6_HOST, IPV6_HOST);
     }
 
-    private NodeProcesses(int nodes, Path directory, String settings, String host, String clientHost) {
+    private NodeProcesses(int nodes, Path directory, UnaryOperator<String> settings, String host, String clientHost) {
         this.host = host;
         this.directory = directory;
         this.settings = settings;
@@ -252,7 +258,7 @@ public final class NodeProcesses implements AutoCloseable {
         }
         return yaml.append("node:\n  id: %s\n  data-dir: %s\n  bind-host: \"%s\"\n"
                         .formatted(id, directory.resolve(id), clientHost.equals(host) ? "" : host))
-                .append(settings)
+                .append(settings.apply(id))
                 .toString();
     }
 
