@@ -86,7 +86,9 @@
     <test.jvm.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</test.jvm.access>
     <!-- At a time. They wait most of it: for elections, leases, processes. Each has ports and directories of its own. -->
     <cluster.test.forks>2</cluster.test.forks>
-    <test.jvm.args>${test.jvm.heap} ${test.jvm.access} -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false</test.jvm.args>
+    <!-- The optimizing compiler would take a processor for code that runs for seconds. Maven's own JVM: .mvn/jvm.config. -->
+    <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <test.jvm.args>${test.jvm.heap} ${test.jvm.compiler} ${test.jvm.access} -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false</test.jvm.args>
   </properties>
 
   <dependencyManagement>
