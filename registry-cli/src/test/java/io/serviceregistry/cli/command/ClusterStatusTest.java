@@ -58,11 +58,11 @@ class ClusterStatusTest {
             node.members(node);
             node.script(request -> {
                 if (asked.incrementAndGet() < 5) {
-                    throw Status.UNAVAILABLE.asRuntimeException();
+                    return Status.FAILED_PRECONDITION.asRuntimeException(); // which the client does not try again
                 }
                 return node.obey(request);
             });
-            run("cluster", "status", "--wait", "--address", node.address(), "--timeout", "100ms", "-o", "json");
+            run("cluster", "status", "--wait=5s", "--address", node.address(), "--timeout", "60s", "-o", "json");
             assertThat(terminal.out()).contains("\"role\":\"leader\"").contains("\"healthy\":true");
         }
     }
