@@ -185,15 +185,17 @@ class RegistryClientTest {
         @Test
         void aNodeThatWasDownIsFoundAtOnceWhenItIsBack() {
             ScriptedNode node = node("n1");
+            connected(client(node.address())); // the first connection of a JVM loads classes for longer than a call
             node.stop();
             RegistryClient client = clientWithin(Duration.ofMillis(300), node.address());
             for (int i = 0; i < 8; i++) { // by now gRPC itself would wait for many seconds
                 assertThatThrownBy(() -> client.discover(ServiceQuery.of("payments")))
                         .isInstanceOf(UnavailableException.class);
             }
+            int before = node.received(DiscoverRequest.class).size();
             node.restart();
             client.discover(ServiceQuery.of("payments"));
-            assertThat(node.received(DiscoverRequest.class)).isNotEmpty();
+            assertThat(node.received(DiscoverRequest.class)).hasSizeGreaterThan(before);
         }
 
         @Test
