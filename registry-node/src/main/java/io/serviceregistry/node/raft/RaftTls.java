@@ -59,6 +59,7 @@ final class RaftTls implements ProtocolNegotiator {
         plain.close();
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // addListener returns the future that it is called on
     private final class Choice extends ChannelInboundHandlerAdapter {
         private final GrpcHttp2ConnectionHandler http2;
         private @Nullable Object begun;

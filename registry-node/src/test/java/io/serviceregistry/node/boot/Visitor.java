@@ -6,6 +6,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.serviceregistry.node.testkit.Authority;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.http.HttpClient;
@@ -57,7 +58,7 @@ final class Visitor {
     }
 
     static boolean getsInByPlaintext(int port) throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return isGreeted(socket);
         }
     }

@@ -77,7 +77,7 @@ class ElectionAfterSnapshotClusterTest {
         beforeConfiguration.start();
         ratis.addAppender(beforeConfiguration);
         pause.arm();
-        others.install(wholeSnapshot());
+        var unused = others.install(wholeSnapshot());
         eventually(() -> assertThat(pause.isReached()).isTrue());
         int votes = others.votes();
 
@@ -94,8 +94,8 @@ class ElectionAfterSnapshotClusterTest {
     @Test
     void itStandsAlthoughAChunkCameOutOfItsPlace() {
         RaftMember member = start(RatisNode.guards("n1"));
-        others.install(chunk(0, FileChunkProto.newBuilder().setFilename("sm/of another try")));
-        others.install(chunk(2, FileChunkProto.newBuilder()));
+        var unusedFirst = others.install(chunk(0, FileChunkProto.newBuilder().setFilename("sm/of another try")));
+        var unusedThird = others.install(chunk(2, FileChunkProto.newBuilder()));
 
         eventually(() -> assertThat(member.consensus().term()).isGreaterThan(TERM));
     }
