@@ -534,6 +534,11 @@ class PagesInABrowser {
         page.getByLabel("Why").fill("kernel upgrade");
         page.getByLabel("Who").fill("ana");
         Chromium.picture(page, "dialog");
+        page.setViewportSize(390, 900);
+        assertThat(page.locator("dialog").evaluate("dialog => dialog.scrollWidth - dialog.clientWidth"))
+                .as("cut off on a phone")
+                .isEqualTo(0);
+        page.setViewportSize(1400, 900);
         page.getByText("Set override").click();
         assertThat(row(page, "payments-1")).containsText("DRAINING");
         page.getByLabel("Dismiss").click();
