@@ -47,7 +47,7 @@ class PackagesTest {
     @Test
     void thePackagesAreTheSameWhoeverMayReadTheCheckout() throws Exception {
         List<String> differences = run("""
-            mkdir -p .mvn docs registry-{node,cli}/{bin,target/dist/lib}
+            mkdir -p .mvn docs registry-proto/src/{main/proto,third-party} registry-{node,cli}/{bin,target/dist/lib}
             cp -r "$PACKAGES/../." cluster-config
             echo 'build_distribution() { :; }' >.mvn/distribution.sh
             echo '<version>1</version>' >pom.xml
