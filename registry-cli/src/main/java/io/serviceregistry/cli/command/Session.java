@@ -137,7 +137,7 @@ public final class Session {
                         ExitCode.NOT_FOUND,
                         "NO_LOCAL_CLUSTER",
                         "no local cluster in " + stateFolder().root() + ": start one with '" + hint("cluster up")
-                                + "'"));
+                                + "'; 'cluster status --address HOST:PORT' looks at another"));
     }
 
     /** Where the local cluster is or would be. */
