@@ -4,7 +4,6 @@ import io.serviceregistry.node.config.Quoted;
 import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -46,7 +45,10 @@ public final class Handshakes {
 
     /** A handshake has failed, at either end. */
     public void failed(String connection, Throwable why) {
-        note(connection, Objects.requireNonNullElse(why.getMessage(), "it was closed in the handshake"));
+        String said = why.getMessage();
+        // The JDK's words for an alert of two bytes that came unencrypted, from somebody who had no keys yet.
+        boolean left = said == null || said.contains("AEAD cipher fragment (2)");
+        note(connection, left ? "the other end gave the handshake up" : String.valueOf(said));
     }
 
     /** How many have failed or were refused. */
@@ -65,7 +67,7 @@ public final class Handshakes {
         long untilNanos = quietUntilNanos.get();
         if (nowNanos - untilNanos >= 0 && quietUntilNanos.compareAndSet(untilNanos, nowNanos + LOG_EVERY_NANOS)) {
             LOG.warn(
-                    "No TLS on the connection {}: {} ({} such so far)",
+                    "A connection {} did not get through TLS: {} ({} such so far)",
                     connection,
                     Quoted.message(reason.substring(0, Math.min(reason.length(), MAX_REASON))),
                     failed.sum());
