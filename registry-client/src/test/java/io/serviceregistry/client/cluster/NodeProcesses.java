@@ -150,6 +150,7 @@ public final class NodeProcesses implements AutoCloseable {
                     "-XX:TieredStopAtLevel=1",
                     "-XX:+ExitOnOutOfMemoryError",
                     CLASSES.flag(),
+                    "-Xlog:cds*=off", // or warnings about the archive follow a node's last words
                     "-Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false",
                     "--enable-native-access=ALL-UNNAMED",
                     "-Dsun.misc.unsafe.memory.access=allow",
