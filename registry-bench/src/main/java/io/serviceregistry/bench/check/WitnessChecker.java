@@ -47,7 +47,9 @@ import java.util.Optional;
  * not judged; such answers are counted. One use, one thread: replay with it, then {@link #end}.
  */
 public final class WitnessChecker implements MergedLog.Visitor {
-    private static final int MAX_VIOLATIONS = 100; // one defect breaks many answers: enough to understand it
+    /** Of each promise. One defect breaks many answers: its stale reads must not crowd its lost writes out. */
+    private static final int MAX_VIOLATIONS = 100;
+
     private static final long AGE_STEP_NANOS = 1_000_000; // ages are told in whole milliseconds
 
     private record RequestKey(String client, long sequence) {}
@@ -57,6 +59,7 @@ public final class WitnessChecker implements MergedLog.Visitor {
     private final Map<RequestKey, List<Effect>> byRequest = new HashMap<>();
     private final Map<RequestKey, Place> unclaimed = new HashMap<>();
     private final List<Violation> violations = new ArrayList<>();
+    private final Map<String, Integer> broken = new HashMap<>();
     private int next;
     private int skipped;
     private int judged;
@@ -376,7 +379,7 @@ public final class WitnessChecker implements MergedLog.Visitor {
     }
 
     private void add(String promise, String what) {
-        if (violations.size() < MAX_VIOLATIONS) {
+        if (broken.merge(promise, 1, Integer::sum) <= MAX_VIOLATIONS) {
             violations.add(new Violation(promise, what));
         }
     }
