@@ -9,6 +9,7 @@ import io.serviceregistry.node.replication.ReadBarrier;
 import io.serviceregistry.node.replication.Views;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -24,11 +25,12 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /** Members of the Raft group that lack something on purpose, for fault runs that must notice it. */
 public final class PlantedRaft {
-    private static final Duration FORCES_TAKE = Duration.ofMillis(200);
+    private static final Duration FORCES_EVERY = Duration.ofSeconds(15);
     private static final Duration A_MOMENT = Duration.ofMillis(10);
 
     private PlantedRaft() {}
@@ -41,11 +43,13 @@ public final class PlantedRaft {
     }
 
     /**
-     * A member that counts an entry as written before it is forced to the disk, which takes up to {@link #FORCES_TAKE}: on a disk
-     * in memory it would else be too quick for a power cut to come between.
+     * A member that counts an entry as written before it is forced to the disk. All members force at the same moments, {@link
+     * #FORCES_EVERY} apart: a write is lost only if no member has it. It forgets its low-water mark, by which it would notice the loss
+     * itself and refuse to start before any judge has seen it.
      */
     public static RatisNode withLateForces(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         RaftProperties properties = RatisProperties.of(settings);
+        Files.deleteIfExists(RatisNode.lowWaterFile(settings.storageDir()));
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, true);
         RatisNode member = member(settings, surroundings, properties, EntryReading.AS_LOGGED);
         slowDownForces(member.division());
@@ -72,13 +76,30 @@ public final class PlantedRaft {
                 () -> {
                     ExecutorService forcer = forcer(opened(division));
                     while (!forcer.isShutdown()) {
-                        CompletableFuture.runAsync(() -> LockSupport.parkNanos(FORCES_TAKE.toNanos()), forcer)
+                        CompletableFuture.runAsync(() -> holdForces(division), forcer)
                                 .join();
                     }
                 },
                 "planted");
         slows.setDaemon(true);
         slows.start();
+    }
+
+    /** Not while a term begins: it begins a new file, and waits for the forces of the former. */
+    private static void holdForces(RaftServer.Division division) {
+        long period = period();
+        do {
+            LockSupport.parkNanos(A_MOMENT.toNanos());
+        } while (period() == period && hasBegunItsTerm(division));
+    }
+
+    private static boolean hasBegunItsTerm(RaftServer.Division division) {
+        TermIndex applied = division.getStateMachine().getLastAppliedTermIndex();
+        return applied != null && applied.getTerm() == division.getInfo().getCurrentTerm();
+    }
+
+    private static long period() {
+        return System.currentTimeMillis() / FORCES_EVERY.toMillis();
     }
 
     private static RaftLog opened(RaftServer.Division division) {
