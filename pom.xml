@@ -50,6 +50,7 @@
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
     <netty.version>4.2.17.Final</netty.version>
+    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <preact.version>10.28.0</preact.version>
@@ -261,6 +262,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus-jose-jwt.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>

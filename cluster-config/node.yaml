@@ -130,6 +130,37 @@ tls:
   # When connections of gRPC and Raft are made anew, and certificates shown again.
   connection-age: 1h            # 5s..24h
 
+# Who calls; see docs/security.md.
+auth:
+  # "closed": callers need rights. A leader with it closes the whole registry; only an operator opens it again.
+  mode: open                    # open or closed
+  # A file with lines of a name and the SHA-256 of a token. These tokens may do everything through this node.
+  # It is read as often as the files of TLS.
+  operators: ""
+  # JWTs with this "iss" and "aud" name callers.
+  jwt-issuer: ""
+  jwt-audience: ""
+  # The issuer's keys as a JWK set: a file or an https URL.
+  jwt-keys: ""
+  # The claim with the caller's name, or with a list of names.
+  jwt-claim: sub
+
+# Calls a second of one caller at this node; each address counts as one anonymous caller. 0 means any number.
+budget:
+  reads: 200000                 # 0..10000000
+  writes: 50000                 # 0..10000000
+  # Requests, each with up to 10,000 leases.
+  renewals: 200000              # 0..10000000
+  # Watches that begin, and long polls.
+  watches: 20000                # 0..10000000
+
+# A line of JSON for each change that a caller asks this node for.
+audit:
+  # Without a file the lines go to the node's log, while the registry is closed.
+  file: ""
+  # At this size the file becomes FILE.1, in place of the former one.
+  max-size: 256MB               # 16KB..1024GB
+
 # How long each step of stopping may take, one after the other.
 stop:
   # For the calls under way to end.

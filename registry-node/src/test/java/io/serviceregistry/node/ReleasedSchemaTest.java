@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 class ReleasedSchemaTest {
     private static final List<FileDescriptor> FILES = List.of(
             Admin.getDescriptor(),
+            io.serviceregistry.proto.v1.Access.getDescriptor(),
             Discovery.getDescriptor(),
             Registration.getDescriptor(),
             Peer.getDescriptor(),

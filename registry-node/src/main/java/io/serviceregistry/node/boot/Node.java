@@ -2,6 +2,7 @@ package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.agreement.Divergence;
 import io.serviceregistry.node.agreement.Quarantine;
+import io.serviceregistry.node.auth.Auth;
 import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
@@ -47,6 +48,7 @@ import io.serviceregistry.node.service.Backups;
 import io.serviceregistry.node.service.ClusterControl;
 import io.serviceregistry.node.service.ClusterDiary;
 import io.serviceregistry.node.service.Discovery;
+import io.serviceregistry.node.service.Granting;
 import io.serviceregistry.node.service.NamespaceList;
 import io.serviceregistry.node.service.NodeSelf;
 import io.serviceregistry.node.service.OverrideList;
@@ -54,6 +56,7 @@ import io.serviceregistry.node.service.PastChanges;
 import io.serviceregistry.node.service.ReadConsistency;
 import io.serviceregistry.node.service.Registrations;
 import io.serviceregistry.node.service.RequestIdentity;
+import io.serviceregistry.node.service.ServiceHistory;
 import io.serviceregistry.node.service.Submissions;
 import io.serviceregistry.node.service.UseCases;
 import io.serviceregistry.node.service.Watches;
@@ -95,6 +98,7 @@ public final class Node {
 
     private final NodeConfig config;
     private final Tls tls;
+    private final Auth auth;
     private final FaultHandler faults;
     private final DataDirectory directory;
     private final NodeThreads threads;
@@ -120,6 +124,7 @@ public final class Node {
     private Node(
             NodeConfig config,
             Tls tls,
+            Auth auth,
             FaultHandler faults,
             DataDirectory directory,
             Membership membership,
@@ -127,6 +132,7 @@ public final class Node {
             throws IOException {
         this.config = config;
         this.tls = tls;
+        this.auth = auth;
         this.faults = faults;
         this.directory = directory;
         this.threads = NodeThreads.create(config.node().id(), faults);
@@ -173,6 +179,7 @@ public final class Node {
                 new Storage(raft, diskWatch),
                 replica,
                 tls::status,
+                auth,
                 clock);
         this.diary = new ClusterDiary(self::status, this::others, peers, clock);
         NodeMeters meters = new NodeMeters(metrics);
@@ -183,7 +190,8 @@ public final class Node {
         ReadConsistency reads =
                 new ReadConsistency(parts.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
         meters.bindReads(reads, replica.barrier());
-        this.gate = parts.gate(self);
+        this.gate = new AdmissionControl(self, auth, views, replica.barrier(), parts::atTheGate);
+        meters.bindAccess(auth, gate, views);
         this.answers = new AnswerRoom(Runtime.getRuntime().maxMemory() / SHARE_OF_ANSWERS, clock);
         ClusterControl control =
                 new ClusterChanges(roster, raft.consensus(), raft, peers, membership, dialler, book, views);
@@ -260,7 +268,9 @@ public final class Node {
                 new Backups(Version.CURRENT, reads, gate, clock),
                 new NamespaceList(roster.id(), reads, gate),
                 new PastChanges(
-                        roster.id(), reads, gate, replica.state().watches().history()));
+                        roster.id(), reads, gate, replica.state().watches().history()),
+                new Granting(roster.id(), auth, reads, submissions, gate),
+                new ServiceHistory(roster.id(), reads, gate));
     }
 
     private Collection<String> votersIfLeading() {
@@ -293,8 +303,10 @@ public final class Node {
                 config.node().dataDir(), config.cluster().id(), config.node().id());
         Node node = null;
         try {
+            // Once the directory is there, in which the audit file may be.
+            Auth auth = Auth.of(config.auth(), config.budget(), config.audit(), new SystemClock());
             Membership membership = findPart(config, tls, directory, parts.supportedLevel());
-            node = new Node(config, tls, faults, directory, membership, parts);
+            node = new Node(config, tls, auth, faults, directory, membership, parts);
             node.startParts();
             return node;
         } catch (InterruptedException e) {
@@ -356,6 +368,7 @@ public final class Node {
         threads.timer().scheduleWithFixedDelay(diskWatch::tick, diskTickNanos, diskTickNanos, TimeUnit.NANOSECONDS);
         long reloadNanos = config.tls().reloadEvery().toNanos();
         threads.certificates().scheduleWithFixedDelay(tls::reload, reloadNanos, reloadNanos, TimeUnit.NANOSECONDS);
+        auth.start(config.tls().reloadEvery(), threads.certificates(), threads.issuer(), threads.audit());
         watchMember();
         LOG.info(
                 "Node {} of cluster {} listens: clients {}, HTTP {}, nodes {}, Raft {}",
@@ -463,6 +476,7 @@ public final class Node {
         addresses.close();
         peers.close();
         raft.close();
+        auth.audit().flush();
     }
 
     private static void closeQuietly(DataDirectory directory) {

@@ -69,7 +69,7 @@ record NodeDoors(
                 new BrowserRules(cluster, tls.mode()),
                 new PacedAnswers(answers),
                 new ProbeRoutes(useCases.administration()::self),
-                new MetricsRoutes(metrics::scrape, threads.pages()),
+                new MetricsRoutes(useCases.administration(), metrics::scrape, threads.pages()),
                 new TargetRoutes(useCases.discovery(), threads.pages()),
                 new RestRoutes(new DirectCalls(api, maxReadBack()), cluster.id(), threads.rpc(), new SecureRandom()),
                 new SmallRegistryRoutes(

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.auth.Auth;
 import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.lease.RenewalBatcher;
@@ -14,6 +15,7 @@ import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.replication.Views;
 import io.serviceregistry.node.replication.WritePath;
+import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.service.NodeStatus;
 import io.serviceregistry.node.service.ReadConsistency;
 import io.serviceregistry.node.service.ReadOptions.Level;
@@ -71,6 +73,12 @@ final class NodeMeters {
                         : Double.NaN);
         metrics.counter(Metric.TLS_FAILURES, tls.handshakes()::failures);
         metrics.counter(Metric.TLS_PLAINTEXT, tls.handshakes()::inPlaintext);
+    }
+
+    void bindAccess(Auth auth, AdmissionControl gate, Views views) {
+        metrics.gauge(Metric.ACCESS_CLOSED, () -> auth.inForce(views.current()).closed() ? 1 : 0);
+        metrics.counter(Metric.ANONYMOUS_CALLS, gate::anonymousCalls);
+        metrics.counter(Metric.AUDIT_LOST, auth.audit()::lost);
     }
 
     void bindRaft(RatisNode raft, Views views) {

@@ -7,8 +7,8 @@ import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.replication.ReadBarrier;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.Views;
-import io.serviceregistry.node.service.AdmissionControl;
-import io.serviceregistry.node.service.Readiness;
+import io.serviceregistry.node.service.Action;
+import io.serviceregistry.node.service.Caller;
 import java.io.IOException;
 
 /**
@@ -28,10 +28,8 @@ interface NodeParts {
         return FeatureLevel.NEWEST;
     }
 
-    /** What every use case asks. */
-    default AdmissionControl gate(Readiness readiness) {
-        return new AdmissionControl(readiness);
-    }
+    /** Told what each use case asks the gate for. */
+    default void atTheGate(Caller caller, Action action) {}
 
     /** What the write path proposes to. */
     default Replicator replicator(RatisNode raft, Views views) {

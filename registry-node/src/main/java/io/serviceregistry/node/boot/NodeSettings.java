@@ -48,6 +48,7 @@ final class NodeSettings {
                 config.agreement().intervalEntries(),
                 new WatchLimits(watch.historyChanges(), watch.historyBytes(), watch.maxWatches()),
                 WriteConfig.of(config.lease().tick(), lanes, config.clusterSettings()),
-                READ_ATTEMPT);
+                READ_ATTEMPT,
+                config.auth().closed());
     }
 }

@@ -28,7 +28,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  *     no room for
  * @param pages makes what scrapers ask for, one page at a time; refuses what it has no room for
  * @param backups each writes one backup, for as long as its caller reads; refuses a third
- * @param certificates reads the files of TLS, which may lie on a volume that hangs
+ * @param certificates reads the files of TLS and of operators, which may lie on a volume that hangs
+ * @param issuer fetches the keys of the issuer of JWTs
+ * @param audit writes the audit log
  * @param watchdog looks after the Raft member; nothing else, so that nothing else can hold it up
  */
 record NodeThreads(
@@ -44,6 +46,8 @@ record NodeThreads(
         ExecutorService pages,
         ExecutorService backups,
         ScheduledThreadPoolExecutor certificates,
+        ScheduledThreadPoolExecutor issuer,
+        ScheduledThreadPoolExecutor audit,
         ScheduledThreadPoolExecutor watchdog) {
     /** More scrapers than any cluster needs; each gets its answer before its next scrape, or none. */
     private static final int MAX_WAITING_PAGES = 16;
@@ -73,6 +77,8 @@ record NodeThreads(
                 one(named(nodeId + "-pages"), MAX_WAITING_PAGES),
                 backups(named(nodeId + "-backup")),
                 scheduler(nodeId + "-certificates", faults),
+                scheduler(nodeId + "-issuer", faults),
+                scheduler(nodeId + "-audit", faults),
                 scheduler(nodeId + "-watchdog", faults));
     }
 
@@ -120,5 +126,7 @@ record NodeThreads(
         pages.shutdownNow();
         backups.shutdownNow();
         certificates.shutdownNow();
+        issuer.shutdownNow();
+        audit.shutdownNow();
     }
 }

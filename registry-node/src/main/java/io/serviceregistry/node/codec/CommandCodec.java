@@ -17,6 +17,9 @@ import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.ReleaseHold;
 import io.serviceregistry.node.core.command.RenewLeases;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.command.RevokeGrant;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.InstanceKey;
@@ -54,6 +57,9 @@ public final class CommandCodec {
                     .setLowestUnanswered(request.lowestUnanswered())
                     .setIssuedAtMillis(request.issuedAtMillis()));
         }
+        if (command.caller() != null) {
+            proto.setCaller(AccessCodec.toProto(command.caller()));
+        }
         proto.setNotAfterMillis(command.notAfterMillis());
         return command.command().accept(new Encoder(proto)).build();
     }
@@ -63,7 +69,11 @@ public final class CommandCodec {
         requireKnown(proto);
         Fields.refuseUnknown(proto);
         RequestId request = proto.hasRequest() ? request(proto.getRequest()) : null;
-        return new LoggedCommand(request, proto.getNotAfterMillis(), command(proto));
+        return new LoggedCommand(
+                request,
+                proto.getNotAfterMillis(),
+                command(proto),
+                proto.hasCaller() ? AccessCodec.identity(proto.getCaller()) : null);
     }
 
     /** Damage would not leave a field that is whole, of a number unheard of, where the command is missing. */
@@ -105,6 +115,9 @@ public final class CommandCodec {
             case SET_WIDE_OVERRIDE -> setWideOverride(proto.getSetWideOverride());
             case CLEAR_WIDE_OVERRIDE -> clearWideOverride(proto.getClearWideOverride());
             case RAISE_FEATURE_LEVEL -> raiseFeatureLevel(proto.getRaiseFeatureLevel());
+            case SET_GRANT -> AccessCodec.setGrant(proto.getSetGrant());
+            case REVOKE_GRANT -> AccessCodec.revokeGrant(proto.getRevokeGrant());
+            case SET_CLOSED -> AccessCodec.setClosed(proto.getSetClosed());
             case COMMAND_NOT_SET -> throw Fields.corrupt(proto, "command is missing");
         };
     }
@@ -409,6 +422,23 @@ public final class CommandCodec {
             return proto.setRaiseFeatureLevel(io.serviceregistry.proto.log.v1.RaiseFeatureLevel.newBuilder()
                     .setProposerTerm(command.proposerTerm())
                     .setLevel(command.level()));
+        }
+
+        @Override
+        public io.serviceregistry.proto.log.v1.LoggedCommand.Builder setGrant(SetGrant command) {
+            return proto.setSetGrant(AccessCodec.toProto(command));
+        }
+
+        @Override
+        public io.serviceregistry.proto.log.v1.LoggedCommand.Builder revokeGrant(RevokeGrant command) {
+            return proto.setRevokeGrant(
+                    io.serviceregistry.proto.log.v1.RevokeGrant.newBuilder().setWho(Fields.text(command.who(), "who")));
+        }
+
+        @Override
+        public io.serviceregistry.proto.log.v1.LoggedCommand.Builder setClosed(SetClosed command) {
+            return proto.setSetClosed(
+                    io.serviceregistry.proto.log.v1.SetClosed.newBuilder().setClosed(command.closed()));
         }
 
         private static io.serviceregistry.proto.log.v1.InstanceKey key(InstanceKey key) {

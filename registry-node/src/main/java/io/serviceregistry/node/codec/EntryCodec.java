@@ -12,8 +12,8 @@ public final class EntryCodec {
     /** The version of the format this node writes, and the newest it reads. */
     public static final int FORMAT = 1;
 
-    /** The most that an entry takes beside its commands: the format, and two numbers of up to ten bytes with their tags. */
-    public static final int MAX_HEADER_BYTES = 2 + 11 + 11;
+    /** The most that an entry takes beside its commands: the format, and three numbers of up to ten bytes with their tags. */
+    public static final int MAX_HEADER_BYTES = 2 + 3 * 11;
 
     private EntryCodec() {}
 
@@ -25,7 +25,8 @@ public final class EntryCodec {
         io.serviceregistry.proto.log.v1.Entry.Builder proto = io.serviceregistry.proto.log.v1.Entry.newBuilder()
                 .setFormat(FORMAT)
                 .setProposerTerm(entry.proposerTerm())
-                .setTimeMillis(entry.timeMillis());
+                .setTimeMillis(entry.timeMillis())
+                .setWallMillis(entry.wallMillis());
         entry.commands().forEach(command -> proto.addCommands(CommandCodec.toProto(command)));
         return proto.build().toByteArray();
     }
@@ -53,7 +54,7 @@ public final class EntryCodec {
         for (int i = 0; i < proto.getCommandsCount(); i++) {
             commands.add(command(proto, i));
         }
-        return new Entry(proto.getProposerTerm(), proto.getTimeMillis(), commands);
+        return new Entry(proto.getProposerTerm(), proto.getTimeMillis(), commands, proto.getWallMillis());
     }
 
     private static LoggedCommand command(io.serviceregistry.proto.log.v1.Entry proto, int index) {

@@ -4,6 +4,9 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.serviceregistry.node.core.access.Access;
+import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.model.Deed;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.Lease;
 import io.serviceregistry.node.core.model.StatusOverride;
@@ -73,6 +76,15 @@ public final class ImageCodec {
         }
         if (!image.agreement().equals(Agreement.NONE)) {
             writer.write(SnapshotRecord.newBuilder().setAgreement(RecordCodec.toProto(image.agreement())));
+        }
+        if (!image.access().equals(Access.UNUSED)) {
+            writer.write(SnapshotRecord.newBuilder().setAccess(AccessCodec.toProto(image.access())));
+        }
+        for (Grant grant : image.access().grants().values()) {
+            writer.write(SnapshotRecord.newBuilder().setGrant(AccessCodec.toProto(grant)));
+        }
+        for (Deed deed : image.history().values()) {
+            writer.write(SnapshotRecord.newBuilder().setDeed(AccessCodec.toProto(deed)));
         }
         writer.end();
     }

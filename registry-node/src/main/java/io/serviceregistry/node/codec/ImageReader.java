@@ -1,6 +1,8 @@
 package io.serviceregistry.node.codec;
 
 import com.google.protobuf.Message;
+import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.model.Deed;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.Lease;
@@ -16,6 +18,7 @@ import io.serviceregistry.node.core.state.RememberedRequest;
 import io.serviceregistry.node.core.state.ReplacedLease;
 import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.proto.log.v1.AccessRecord;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
 import io.serviceregistry.proto.log.v1.ReplacedLeaseRecord;
@@ -48,11 +51,14 @@ final class ImageReader {
     private final TreeMap<String, Client> clients = new TreeMap<>();
     private final TreeMap<RememberedRequest.Key, RememberedRequest> requests = new TreeMap<>();
     private final TreeMap<Long, ReplacedLease> replacedLeases = new TreeMap<>();
+    private final TreeMap<String, Grant> grants = new TreeMap<>();
+    private final TreeMap<Long, Deed> history = new TreeMap<>();
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private @Nullable OpenService open;
     private long records;
     private int section;
     private Agreement agreement = Agreement.NONE;
+    private AccessRecord access = AccessRecord.getDefaultInstance();
     private boolean ended;
 
     ImageReader(String expectedClusterId) {
@@ -72,7 +78,7 @@ final class ImageReader {
     /** Takes the next record. */
     void accept(SnapshotRecord proto) {
         int next = section(proto);
-        boolean once = proto.hasHeader() || proto.hasAgreement() || proto.hasEnd();
+        boolean once = proto.hasHeader() || proto.hasAgreement() || proto.hasAccess() || proto.hasEnd();
         if ((records == 0) != proto.hasHeader() || next < section || (once && next == section)) {
             throw Fields.corrupt(proto, proto.getRecordCase() + " is out of order");
         }
@@ -99,7 +105,10 @@ final class ImageReader {
             case REQUEST -> 9;
             case REPLACED_LEASE -> 10;
             case AGREEMENT -> 11;
-            case END -> 12;
+            case ACCESS -> 12;
+            case GRANT -> 13;
+            case DEED -> 14;
+            case END -> 15;
             case RECORD_NOT_SET -> throw Fields.corrupt(proto, "record is missing");
         };
     }
@@ -133,6 +142,9 @@ final class ImageReader {
             case REQUEST -> addRequest(proto.getRequest());
             case REPLACED_LEASE -> addReplacedLease(proto.getReplacedLease());
             case AGREEMENT -> agreement = RecordCodec.agreement(proto.getAgreement());
+            case ACCESS -> access = proto.getAccess();
+            case GRANT -> put(grants, proto.getGrant().getWho(), AccessCodec.grant(proto.getGrant()), proto);
+            case DEED -> put(history, proto.getDeed().getNumber(), AccessCodec.deed(proto.getDeed(), shared), proto);
             case END -> end(proto.getEnd());
             case RECORD_NOT_SET -> throw Fields.corrupt(proto, "record is missing");
         }
@@ -232,6 +244,8 @@ final class ImageReader {
                 TreePMap.fromSortedMap(clients),
                 TreePMap.fromSortedMap(requests),
                 agreement,
+                AccessCodec.access(access, TreePMap.fromSortedMap(grants)),
+                TreePMap.fromSortedMap(history),
                 0);
         RegistryState state = new RegistryState(read);
         long digest = state.image().digest();

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.codec;
 
+import com.google.protobuf.Message;
 import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.ChangeReason;
@@ -163,18 +164,18 @@ final class RecordCodec {
                 proto.getModifiedRevision(),
                 proto.getRegisteredAtMillis(),
                 proto.getModifiedAtMillis(),
-                reason(proto),
+                reason(proto.getReason(), proto),
                 proto.getLapses(),
                 proto.hasLapsedAtMillis() ? proto.getLapsedAtMillis() : Instance.NOT_LAPSED);
     }
 
-    private static ChangeReason reason(InstanceRecord proto) {
+    static ChangeReason reason(int number, Message proto) {
         for (ChangeReason reason : REASONS) {
-            if (reason.number() == proto.getReason()) {
+            if (reason.number() == number) {
                 return reason;
             }
         }
-        throw Fields.corrupt(proto, "reason: " + proto.getReason() + " (expected: a known one)");
+        throw Fields.corrupt(proto, "reason: " + number + " (expected: a known one)");
     }
 
     static LeaseRecord toProto(Lease lease) {

@@ -35,7 +35,7 @@ public final class SharedValues {
     public Entry in(Entry entry) {
         List<LoggedCommand> same = new ArrayList<>(entry.commands().size());
         entry.commands().forEach(command -> same.add(in(command)));
-        return new Entry(entry.proposerTerm(), entry.timeMillis(), same);
+        return new Entry(entry.proposerTerm(), entry.timeMillis(), same, entry.wallMillis());
     }
 
     LoggedCommand in(LoggedCommand logged) {
@@ -52,7 +52,7 @@ public final class SharedValues {
     }
 
     private static LoggedCommand with(LoggedCommand logged, Command command) {
-        return new LoggedCommand(logged.request(), logged.notAfterMillis(), command);
+        return new LoggedCommand(logged.request(), logged.notAfterMillis(), command, logged.caller());
     }
 
     private UpdateInstance in(UpdateInstance update) {
@@ -109,7 +109,7 @@ public final class SharedValues {
         return known;
     }
 
-    private String text(String text) {
+    String text(String text) {
         int slot = slot(text);
         String known = texts[slot];
         if (known == null || !known.equals(text)) {

@@ -18,8 +18,17 @@ final class ConfigKeys {
     /** The one key whose empty value says something: at the hosts of the addresses. */
     static final String BIND_HOST = "node.bind-host";
 
-    private static final Set<String> OPTIONAL =
-            Set.of(BIND_HOST, TlsConfig.CERT, TlsConfig.KEY, TlsConfig.CA, TlsConfig.NODES_CA);
+    private static final Set<String> OPTIONAL = Set.of(
+            BIND_HOST,
+            TlsConfig.CERT,
+            TlsConfig.KEY,
+            TlsConfig.CA,
+            TlsConfig.NODES_CA,
+            AuthConfig.OPERATORS,
+            JwtConfig.ISSUER,
+            JwtConfig.AUDIENCE,
+            JwtConfig.KEYS,
+            AuditConfig.FILE);
 
     /** The default of each key by its path. An empty default means that the key is required, unless it is among the optional. */
     static final Map<String, String> DEFAULTS = defaults();
@@ -67,6 +76,18 @@ final class ConfigKeys {
         keys.put(TlsConfig.NODES_CA, "");
         keys.put("tls.reload-every", "10s");
         keys.put("tls.connection-age", "1h");
+        keys.put(AuthConfig.MODE, "open");
+        keys.put(AuthConfig.OPERATORS, "");
+        keys.put(JwtConfig.ISSUER, "");
+        keys.put(JwtConfig.AUDIENCE, "");
+        keys.put(JwtConfig.KEYS, "");
+        keys.put(JwtConfig.CLAIM, "sub");
+        keys.put("budget.reads", "200000");
+        keys.put("budget.writes", "50000");
+        keys.put("budget.renewals", "200000");
+        keys.put("budget.watches", "20000");
+        keys.put(AuditConfig.FILE, "");
+        keys.put("audit.max-size", "256MB");
         keys.put("stop.drain", "5s");
         keys.put("stop.leadership", "3s");
         keys.put("stop.close", "10s");

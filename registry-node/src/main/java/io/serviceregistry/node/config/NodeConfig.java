@@ -21,6 +21,9 @@ public record NodeConfig(
         WatchConfig watch,
         LimitsConfig limits,
         TlsConfig tls,
+        AuthConfig auth,
+        BudgetConfig budget,
+        AuditConfig audit,
         StopConfig stop,
         LogConfig log,
         List<String> misreadNames) {
@@ -65,6 +68,10 @@ public record NodeConfig(
         }
         if (!tls.mode().takesTls() && tls.cert().isPresent()) {
             warnings.add("tls.cert is set, but tls.mode is off: nothing is encrypted");
+        }
+        if (auth.closed() && tls.mode().takesPlaintext()) {
+            warnings.add(
+                    "auth.mode is closed, but tls.mode is not required: whoever reaches the ports peer and raft needs no rights");
         }
         return warnings;
     }

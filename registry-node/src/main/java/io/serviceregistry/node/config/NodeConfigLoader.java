@@ -196,6 +196,13 @@ public final class NodeConfigLoader {
                         values.findFile(TlsConfig.NODES_CA),
                         values.duration("tls.reload-every"),
                         values.duration("tls.connection-age")),
+                AuthConfig.read(values),
+                new BudgetConfig(
+                        values.number("budget.reads"),
+                        values.number("budget.writes"),
+                        values.number("budget.renewals"),
+                        values.number("budget.watches")),
+                new AuditConfig(values.findFile(AuditConfig.FILE), values.size("audit.max-size")),
                 new StopConfig(
                         values.duration("stop.drain"),
                         values.duration("stop.leadership"),

@@ -1,12 +1,14 @@
 package io.serviceregistry.node.door;
 
 import com.google.rpc.Code;
+import io.serviceregistry.node.auth.OverBudgetException;
 import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.MembershipRefusedException;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.service.BackupRefusedException;
+import io.serviceregistry.node.service.DeniedException;
 import io.serviceregistry.node.service.FeatureLevelTooLowException;
 import io.serviceregistry.node.service.InstanceNotFoundException;
 import io.serviceregistry.node.service.InvalidFieldException;
@@ -83,6 +85,18 @@ public final class Failures {
                     ErrorReason.ERROR_REASON_INVALID_FIELD,
                     String.valueOf(invalid.getMessage()),
                     Map.of("field", invalid.field(), "value", invalid.value(), "rule", invalid.rule()));
+        }
+        if (cause instanceof DeniedException denied) {
+            return new Failure(
+                    ErrorReason.valueOf(PREFIX + denied.reason()),
+                    String.valueOf(denied.getMessage()),
+                    Map.of("caller", denied.caller(), "missing", denied.missing()));
+        }
+        if (cause instanceof OverBudgetException over) {
+            return new Failure(
+                    ErrorReason.ERROR_REASON_OVERLOADED,
+                    String.valueOf(over.getMessage()),
+                    Map.of("limit", Integer.toString(over.limit())));
         }
         if (cause instanceof TooManyWaitingException tooMany) {
             return new Failure(
@@ -219,6 +233,11 @@ public final class Failures {
             case REQUEST_ID_REUSED -> "the same request id came with a different request";
             case REGISTRY_FULL -> "the registry holds " + rejected.detail() + " instances already";
             case OVERRIDE_NOT_FOUND -> "there is no such override";
+            case UNAUTHENTICATED -> "the token is wrong, revoked or expired";
+            case PERMISSION_DENIED -> "the caller lacks the right";
+            case GRANT_NOT_FOUND -> "there is no such grant or token";
+            case TOKEN_EXISTS -> "another token has this name: revoke it, or choose another name";
+            case TOO_MANY_GRANTS -> "there are " + rejected.detail() + " grants already";
             case SERVICE_NOT_HELD -> "the service is not held";
             case TOO_MANY_OVERRIDES -> "there are " + rejected.detail() + " overrides of services and zones already";
             case FEATURE_LEVEL_TOO_LOW ->
@@ -236,7 +255,8 @@ public final class Failures {
         String detail = switch (rejected.reason()) {
             case INSTANCE_EXISTS, LEASE_REPLACED -> "lease_id";
             case REVISION_MISMATCH -> "modified_revision";
-            case TOO_MANY_INSTANCES, TOO_MANY_REQUESTS_REMEMBERED, REGISTRY_FULL, TOO_MANY_OVERRIDES -> "limit";
+            case TOO_MANY_INSTANCES, TOO_MANY_REQUESTS_REMEMBERED, REGISTRY_FULL, TOO_MANY_OVERRIDES, TOO_MANY_GRANTS ->
+                "limit";
             case FEATURE_LEVEL_TOO_LOW -> "required_level";
             case DEADLINE_PASSED -> "not_after_millis";
             case INSTANCE_NOT_FOUND,
@@ -244,7 +264,11 @@ public final class Failures {
                     REQUEST_TOO_OLD,
                     REQUEST_ID_REUSED,
                     OVERRIDE_NOT_FOUND,
-                    SERVICE_NOT_HELD -> "";
+                    SERVICE_NOT_HELD,
+                    UNAUTHENTICATED,
+                    PERMISSION_DENIED,
+                    GRANT_NOT_FOUND,
+                    TOKEN_EXISTS -> "";
         };
         if (!detail.isEmpty()) {
             metadata.put(detail, Long.toString(rejected.detail()));
@@ -260,16 +284,24 @@ public final class Failures {
             case ERROR_REASON_INSTANCE_NOT_FOUND,
                     ERROR_REASON_LEASE_UNKNOWN,
                     ERROR_REASON_OVERRIDE_NOT_FOUND,
+                    ERROR_REASON_GRANT_NOT_FOUND,
                     ERROR_REASON_MEMBER_NOT_FOUND -> new Row(Code.NOT_FOUND, false, NO_RETRY);
-            case ERROR_REASON_INSTANCE_EXISTS -> new Row(Code.ALREADY_EXISTS, false, NO_RETRY);
+            case ERROR_REASON_UNAUTHENTICATED -> new Row(Code.UNAUTHENTICATED, false, NO_RETRY);
+            case ERROR_REASON_PERMISSION_DENIED -> new Row(Code.PERMISSION_DENIED, false, NO_RETRY);
+            // A code at which every client comes back, also one that does not know the reason.
+            case ERROR_REASON_PERMISSION_CHANGED -> new Row(Code.UNAVAILABLE, false, 500);
+            case ERROR_REASON_INSTANCE_EXISTS, ERROR_REASON_TOKEN_EXISTS ->
+                new Row(Code.ALREADY_EXISTS, false, NO_RETRY);
             case ERROR_REASON_LEASE_REPLACED,
                     ERROR_REASON_SERVICE_NOT_HELD,
                     ERROR_REASON_MEMBERSHIP_REFUSED,
                     ERROR_REASON_FEATURE_LEVEL_TOO_LOW -> new Row(Code.FAILED_PRECONDITION, false, NO_RETRY);
             case ERROR_REASON_REQUEST_TOO_OLD -> new Row(Code.FAILED_PRECONDITION, true, NO_RETRY);
             case ERROR_REASON_REVISION_MISMATCH -> new Row(Code.ABORTED, false, NO_RETRY);
-            case ERROR_REASON_TOO_MANY_INSTANCES, ERROR_REASON_REGISTRY_FULL, ERROR_REASON_TOO_MANY_OVERRIDES ->
-                new Row(Code.RESOURCE_EXHAUSTED, false, NO_RETRY);
+            case ERROR_REASON_TOO_MANY_INSTANCES,
+                    ERROR_REASON_REGISTRY_FULL,
+                    ERROR_REASON_TOO_MANY_OVERRIDES,
+                    ERROR_REASON_TOO_MANY_GRANTS -> new Row(Code.RESOURCE_EXHAUSTED, false, NO_RETRY);
             // Outcomes are forgotten as their clients go on.
             case ERROR_REASON_TOO_MANY_REQUESTS_REMEMBERED -> new Row(Code.RESOURCE_EXHAUSTED, false, 5_000);
             case ERROR_REASON_DEADLINE_PASSED -> new Row(Code.DEADLINE_EXCEEDED, false, NO_RETRY);

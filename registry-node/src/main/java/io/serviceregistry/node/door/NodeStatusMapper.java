@@ -5,6 +5,7 @@ import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.service.NodeStatus;
 import io.serviceregistry.node.service.StateAgreement;
 import io.serviceregistry.node.service.StatePoint;
+import io.serviceregistry.proto.v1.AccessMode;
 import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.StateDivergence;
@@ -38,6 +39,7 @@ public final class NodeStatusMapper {
                 .setFeatureLevel(status.featureLevel())
                 .setSupportedFeatureLevel(status.supportedFeatureLevel())
                 .setTls(TlsStatusMapper.toSchema(status.tls()))
+                .setAccessMode(accessMode(status.closed()))
                 .setComparedIndex(agreement.comparedIndex())
                 .setAgreedIndex(agreement.agreedIndex())
                 .addAllNotCompared(agreement.notCompared());
@@ -77,7 +79,12 @@ public final class NodeStatusMapper {
                         status.hasDivergence() ? Optional.of(divergence(status.getDivergence())) : Optional.empty()),
                 levelOf(status.getFeatureLevel()),
                 levelOf(status.getSupportedFeatureLevel()),
-                TlsStatusMapper.fromSchema(status.getTls()));
+                TlsStatusMapper.fromSchema(status.getTls()),
+                status.getAccessMode() == AccessMode.ACCESS_MODE_CLOSED);
+    }
+
+    public static AccessMode accessMode(boolean closed) {
+        return closed ? AccessMode.ACCESS_MODE_CLOSED : AccessMode.ACCESS_MODE_OPEN;
     }
 
     /** A node that knows no levels says none, and is at the first. */

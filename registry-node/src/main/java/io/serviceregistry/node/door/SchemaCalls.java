@@ -2,13 +2,14 @@ package io.serviceregistry.node.door;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
+import io.serviceregistry.node.service.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The methods of the public schema, called by their descriptors: for a door that is derived from the schema, so that requests and
- * answers are mapped in one place whichever door they take. Each is told from which address it is called. Thread-safe, never blocks.
+ * answers are mapped in one place whichever door they take. Each is told who calls it. Thread-safe, never blocks.
  */
 public interface SchemaCalls {
     /** An empty request of a method. */
@@ -18,10 +19,10 @@ public interface SchemaCalls {
      * Calls a method that answers once; completes exceptionally with what {@link Failures} describes. An answer is small until it is asked
      * for as a message, which takes many times as much: whoever does that on a few threads has few of them at a time.
      */
-    CompletableFuture<Supplier<Message>> call(String from, MethodDescriptor method, Message request);
+    CompletableFuture<Supplier<Message>> call(Caller from, MethodDescriptor method, Message request);
 
     /** Calls a method that answers with a stream. What it throws, and what ends it, is told to the reader. */
-    Stream open(String from, MethodDescriptor method, Message request, Reader reader);
+    Stream open(Caller from, MethodDescriptor method, Message request, Reader reader);
 
     /** The way from a stream to who reads it. Called by one thread at a time; must not block. */
     interface Reader {

@@ -1,9 +1,13 @@
 package io.serviceregistry.node.http;
 
+import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.netty.handler.ssl.SslHandler;
+import io.serviceregistry.node.auth.Credentials;
 import io.serviceregistry.node.service.Caller;
-import java.net.InetSocketAddress;
 import java.time.Duration;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /** Who makes a request by HTTP. */
 public final class HttpCallers {
@@ -14,12 +18,16 @@ public final class HttpCallers {
 
     /** The caller of a request. */
     public static Caller of(ServiceRequestContext request) {
-        return new Caller(address(request), BUDGET);
+        return new Caller(
+                request.remoteAddress().getAddress().getHostAddress(),
+                BUDGET,
+                Credentials.of(request.request().headers().getAll(HttpHeaderNames.AUTHORIZATION), session(request)));
     }
 
-    /** Where a request comes from. */
-    public static String address(ServiceRequestContext request) {
-        InetSocketAddress remote = request.remoteAddress();
-        return remote.getAddress().getHostAddress();
+    /** From the connection itself: behind {@link HttpTls} the library takes it for plaintext. */
+    private static @Nullable SSLSession session(ServiceRequestContext request) {
+        var channel = request.log().partial().channel();
+        SslHandler tls = channel == null ? null : channel.pipeline().get(SslHandler.class);
+        return tls == null ? null : tls.engine().getSession();
     }
 }

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,8 +50,11 @@ public record Problem(HttpStatus status, String reason, String detail, Map<Strin
         json.put("reason", reason);
         ObjectNode more = json.putObject("particulars");
         new TreeMap<>(particulars).forEach(more::put);
-        ResponseHeaders headers =
-                ResponseHeaders.builder(status).contentType(TYPE).build();
-        return AggregatedHttpResponse.of(headers, HttpData.wrap(json.toString().getBytes(StandardCharsets.UTF_8)));
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(status).contentType(TYPE);
+        if (status.equals(HttpStatus.UNAUTHORIZED)) {
+            headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"registry\""); // RFC 9110, 15.5.2
+        }
+        return AggregatedHttpResponse.of(
+                headers.build(), HttpData.wrap(json.toString().getBytes(StandardCharsets.UTF_8)));
     }
 }

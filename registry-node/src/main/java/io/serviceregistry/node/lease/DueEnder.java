@@ -7,7 +7,7 @@ import io.serviceregistry.node.replication.LeaderDuty;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Proposes the end of overrides and holds whose time has come, on the leader. Looks once a second: they end in minutes. */
+/** Proposes the end of overrides, holds and grants whose time has come, on the leader. Looks once a second: they end in minutes. */
 public final class DueEnder implements LeaderDuty {
     static final long LOOK_EVERY_MILLIS = 1_000;
 
@@ -27,7 +27,8 @@ public final class DueEnder implements LeaderDuty {
         }
         lookedAtMillis = timeMillis;
         boolean due = view.image().holds().values().stream().anyMatch(hold -> hold.untilMillis() <= timeMillis)
-                || view.image().overrides().values().stream().anyMatch(override -> override.endedAt(timeMillis));
+                || view.image().overrides().values().stream().anyMatch(override -> override.endedAt(timeMillis))
+                || view.image().access().grants().values().stream().anyMatch(grant -> grant.endedAt(timeMillis));
         return due ? List.of(new EndDue(term)) : List.of();
     }
 }

@@ -40,6 +40,9 @@ public enum Metric {
             "registry.tls.plaintext.connections",
             Kind.COUNTER,
             "Connections that were taken in plaintext while tls.mode takes both"),
+    ACCESS_CLOSED("registry.access.closed", Kind.GAUGE, "1 while the node asks callers for rights"),
+    ANONYMOUS_CALLS("registry.anonymous.calls", Kind.COUNTER, "Calls with neither a token nor a certificate"),
+    AUDIT_LOST("registry.audit.lost.lines", Kind.COUNTER, "Lines of the audit log that could not be written"),
 
     DISK_SLOW("registry.disk.slow", Kind.SECONDS, "For how long the disk has been slow; 0 while it is not"),
     SNAPSHOT_INDEX(

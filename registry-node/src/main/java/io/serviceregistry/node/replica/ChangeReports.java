@@ -64,10 +64,11 @@ final class ChangeReports implements ApplyListener {
     }
 
     private static boolean isOfSilence(ChangeSet changes) {
-        return switch (changes.changes().get(0).reason()) {
-            case LAPSED, EXPIRED, HELD -> true;
-            default -> false;
-        };
+        return !changes.changes().isEmpty()
+                && switch (changes.changes().get(0).reason()) {
+                    case LAPSED, EXPIRED, HELD -> true;
+                    default -> false;
+                };
     }
 
     @Override

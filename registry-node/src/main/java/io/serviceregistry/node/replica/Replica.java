@@ -50,6 +50,7 @@ public final class Replica {
                 List.of(
                         state.expirer(),
                         new DueEnder(),
+                        new Closer(settings.closes()),
                         new StateComparer(state.notes(), consensus, peers, clock),
                         new LevelRaiser(settings.supportedLevel(), consensus, peers, clock)),
                 settings.writes(),

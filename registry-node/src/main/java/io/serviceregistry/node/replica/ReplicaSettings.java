@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param supportedLevel the highest feature level that it understands
  * @param comparedEvery after so many entries its state is compared with that of the others
  * @param readAttempt how long another node may take to confirm a read before it is asked again
+ * @param closes true when it closes the registry as its leader
  */
 public record ReplicaSettings(
         String nodeId,
@@ -18,4 +19,5 @@ public record ReplicaSettings(
         int comparedEvery,
         WatchLimits watches,
         WriteConfig writes,
-        Duration readAttempt) {}
+        Duration readAttempt,
+        boolean closes) {}

@@ -2,7 +2,6 @@ package io.serviceregistry.node.replication;
 
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Entry;
-import io.serviceregistry.node.core.command.EntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.state.RegistryState;
@@ -79,7 +78,7 @@ public final class LogApplier {
      */
     public StateImage apply(
             long term, long logIndex, Entry entry, @Nullable CompletableFuture<List<Result>> proposer, boolean more) {
-        state.beginEntry(new EntryHeader(term, logIndex, entry.proposerTerm(), entry.timeMillis()));
+        state.beginEntry(entry.header(term, logIndex));
         List<Result> results = new ArrayList<>(entry.commands().size());
         for (LoggedCommand command : entry.commands()) {
             RegistryState.Applied applied = state.apply(command);

@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.Entry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,7 @@ final class Proposer {
     private final Executor completions;
     private final BiConsumer<PendingWrite, @Nullable Throwable> onFailure;
     private final RegistryClock clock;
+    private final LongSupplier wallMillis;
     private final LongAdder entries = new LongAdder();
     private final LongAdder commandsInThem = new LongAdder();
     // A new one for each term: what an old term's log never answers must not take up room for ever.
@@ -65,6 +68,7 @@ final class Proposer {
             Lanes lanes,
             List<LeaderDuty> duties,
             WriteConfig config,
+            LongSupplier wallMillis,
             Executor completions,
             BiConsumer<PendingWrite, @Nullable Throwable> onFailure) {
         this.replicator = replicator;
@@ -73,6 +77,7 @@ final class Proposer {
         this.lanes = lanes;
         this.duties = List.copyOf(duties);
         this.config = config;
+        this.wallMillis = wallMillis;
         this.completions = completions;
         this.onFailure = onFailure;
         this.clock = new RegistryClock(config.tick().toNanos());
@@ -107,7 +112,8 @@ final class Proposer {
             return duties.stream().anyMatch(LeaderDuty::hasMore);
         }
         proposedAtNanos = nowNanos;
-        propose(new Entry(now, timeMillis, commands), writes, own);
+        boolean dated = !commands.isEmpty() && image.featureLevel() >= FeatureLevel.RIGHTS;
+        propose(new Entry(now, timeMillis, commands, dated ? wallMillis.getAsLong() : 0), writes, own);
         return true;
     }
 

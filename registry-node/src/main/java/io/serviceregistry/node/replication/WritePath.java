@@ -45,7 +45,8 @@ public final class WritePath implements Writes {
             ScheduledExecutorService timer,
             Executor completions) {
         this.lanes = new Lanes(config.lanes());
-        this.proposer = new Proposer(replicator, consensus, views, lanes, duties, config, completions, this::onFailure);
+        this.proposer = new Proposer(
+                replicator, consensus, views, lanes, duties, config, clock::wallMillis, completions, this::onFailure);
         this.forwarder = new Forwarder(consensus, peers, lanes, config, completions, this::onFailure);
         this.replicator = replicator;
         this.consensus = consensus;

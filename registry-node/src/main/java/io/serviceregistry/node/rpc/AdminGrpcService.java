@@ -49,7 +49,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -92,7 +91,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         UnaryCall.answer(
                 observer,
                 Kind.READ,
-                () -> CompletableFuture.completedFuture(administration.status(Callers.current())),
+                () -> administration.status(Callers.current()),
                 status -> NodeStatusMapper.toSchema(status, headers));
     }
 
@@ -112,7 +111,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         UnaryCall.answer(
                 observer,
                 Kind.READ,
-                () -> CompletableFuture.completedFuture(administration.events(Callers.current())),
+                () -> administration.events(Callers.current()),
                 events -> ListClusterEventsResponse.newBuilder()
                         .setHeader(headers.of(administration.self()))
                         .addAllEvents(

@@ -7,33 +7,44 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.serviceregistry.node.auth.Credentials;
 import io.serviceregistry.node.service.Caller;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
 
-/** Who makes the call of this thread. Before the services of the gRPC door it notes where each call comes from. */
+/** Who makes the call of this thread. Before the services of the gRPC door it notes where each call comes from, and what it shows. */
 final class Callers implements ServerInterceptor {
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<String> ADDRESS = Context.keyWithDefault("caller-address", "");
+    private static final Context.Key<Credentials> CREDENTIALS =
+            Context.keyWithDefault("caller-credentials", Credentials.NONE);
 
     /** The caller of this thread's call. */
     static Caller current() {
-        return new Caller(ADDRESS.get(), CallBudget.current());
+        return new Caller(ADDRESS.get(), CallBudget.current(), CREDENTIALS.get());
     }
 
     /** The caller of a stream that begins on this thread: his budget is for the beginning. */
     static Caller starting() {
-        return new Caller(ADDRESS.get(), CallBudget.start());
+        return new Caller(ADDRESS.get(), CallBudget.start(), CREDENTIALS.get());
     }
 
-    /** This thread's context, for a call that another door has taken from there. */
-    static Context from(String address) {
-        return Context.current().withValue(ADDRESS, address);
+    /** This thread's context, for a call from there. */
+    static Context from(String address, Credentials credentials) {
+        return Context.current().withValues(ADDRESS, address, CREDENTIALS, credentials);
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
-                ? Contexts.interceptCall(from(remote.getAddress().getHostAddress()), call, headers, next)
-                : next.startCall(call, headers);
+        String address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
+                ? remote.getAddress().getHostAddress()
+                : "";
+        Credentials credentials = Credentials.of(
+                Objects.requireNonNullElse(headers.getAll(AUTHORIZATION), List.of()),
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+        return Contexts.interceptCall(from(address, credentials), call, headers, next);
     }
 }

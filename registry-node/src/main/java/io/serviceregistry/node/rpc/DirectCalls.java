@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.serviceregistry.node.door.SchemaCalls;
+import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.util.HashMap;
@@ -53,7 +54,7 @@ public final class DirectCalls implements SchemaCalls {
 
     @Override
     public CompletableFuture<Supplier<Message>> call(
-            String from, com.google.protobuf.Descriptors.MethodDescriptor method, Message request) {
+            Caller from, com.google.protobuf.Descriptors.MethodDescriptor method, Message request) {
         OneAnswer answer = new OneAnswer();
         open(from, method, request, answer);
         return answer.future;
@@ -61,8 +62,8 @@ public final class DirectCalls implements SchemaCalls {
 
     @Override
     public Stream open(
-            String from, com.google.protobuf.Descriptors.MethodDescriptor method, Message request, Reader reader) {
-        Context calling = Callers.from(from);
+            Caller from, com.google.protobuf.Descriptors.MethodDescriptor method, Message request, Reader reader) {
+        Context calling = Callers.from(from.address(), from.credentials());
         Context before = calling.attach();
         try {
             return open(definition(method), method.getOutputType(), request, reader);

@@ -38,7 +38,6 @@ import io.serviceregistry.proto.v1.NamespaceSummary;
 import io.serviceregistry.proto.v1.StatusCount;
 import io.serviceregistry.proto.v1.WatchRequest;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The door of {@link Discovery} and {@link Watches}.
@@ -158,11 +157,11 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
         UnaryCall.answer(
                 observer,
                 Kind.READ,
-                () -> CompletableFuture.completedFuture(pastChanges.page(
+                () -> pastChanges.page(
                         Callers.current(),
                         RequestMapper.changes(request),
                         Integer.toUnsignedLong(request.getPageSize()),
-                        request.getPageToken())),
+                        request.getPageToken()),
                 page -> ListChangesResponse.newBuilder()
                         .setHeader(headers.of(page.from()))
                         .addAllChanges(page.changes().stream()

@@ -2,8 +2,10 @@ package io.serviceregistry.node.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.HeaderMapper;
+import io.serviceregistry.node.service.DeniedException;
 import io.serviceregistry.node.service.InvalidFieldException;
 import io.serviceregistry.node.service.Registrations;
 import io.serviceregistry.node.service.Registrations.Renewed;
@@ -103,10 +105,12 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
 
     /** Takes no more requests, and ends with this when those taken are answered. */
     void end(RuntimeException cause) {
-        synchronized (this) {
-            ending = ending == null ? cause : ending;
-        }
+        endAfterAnswers(cause);
         answerWhatIsDone();
+    }
+
+    private synchronized void endAfterAnswers(RuntimeException cause) {
+        ending = ending == null ? cause : ending;
     }
 
     private synchronized void close() {
@@ -141,10 +145,14 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
                 KeepAliveResponse.newBuilder().setCorrelationId(request.getCorrelationId());
         if (renewed == null) {
             Throwable thrown = failure == null ? new IllegalStateException("neither renewed nor failed") : failure;
+            if (Failures.cause(thrown) instanceof DeniedException denied
+                    && denied.reason() == DeniedException.Reason.UNAUTHENTICATED) {
+                endAfterAnswers(denied); // a stream cannot show another token
+            }
             return response.setError(UnaryCall.reason(thrown)).build();
         }
         return response.setHeader(headers.of(renewed.position()))
-                .addAllExceptions(RenewalMapper.exceptions(leaseIds, renewed.exceptions()))
+                .addAllExceptions(RenewalMapper.exceptions(leaseIds, renewed))
                 .build();
     }
 }

@@ -34,6 +34,7 @@ public final class PublicApi {
                         useCases.backups(),
                         backups,
                         cluster,
-                        consensus));
+                        consensus),
+                new AccessGrpcService(useCases.granting(), useCases.history(), cluster, consensus));
     }
 }

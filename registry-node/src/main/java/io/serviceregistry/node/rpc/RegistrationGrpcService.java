@@ -61,7 +61,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                 () -> registrations.renew(Callers.current(), leaseIds),
                 renewed -> RenewResponse.newBuilder()
                         .setHeader(headers.of(renewed.position()))
-                        .addAllRenewals(RenewalMapper.all(leaseIds, renewed.exceptions()))
+                        .addAllRenewals(RenewalMapper.all(leaseIds, renewed))
                         .build());
     }
 

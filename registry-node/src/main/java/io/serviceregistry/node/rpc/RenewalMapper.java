@@ -1,6 +1,6 @@
 package io.serviceregistry.node.rpc;
 
-import io.serviceregistry.node.core.command.Outcome.Renewed;
+import io.serviceregistry.node.service.Registrations.Renewed;
 import io.serviceregistry.proto.v1.Renewal;
 import io.serviceregistry.proto.v1.RenewalStatus;
 import java.util.ArrayList;
@@ -21,9 +21,10 @@ final class RenewalMapper {
 
     /** Those that are not simply renewed. */
     static List<Renewal> exceptions(long[] leaseIds, Renewed renewed) {
-        if (renewed.recovered().isEmpty()
-                && renewed.replaced().isEmpty()
-                && renewed.unknown().isEmpty()) {
+        if (renewed.denied().isEmpty()
+                && renewed.exceptions().recovered().isEmpty()
+                && renewed.exceptions().replaced().isEmpty()
+                && renewed.exceptions().unknown().isEmpty()) {
             return List.of();
         }
         List<Renewal> renewals = new ArrayList<>();
@@ -41,13 +42,16 @@ final class RenewalMapper {
     }
 
     private static RenewalStatus status(long leaseId, Renewed renewed) {
-        if (contains(renewed.recovered(), leaseId)) {
+        if (contains(renewed.denied(), leaseId)) {
+            return RenewalStatus.RENEWAL_STATUS_DENIED;
+        }
+        if (contains(renewed.exceptions().recovered(), leaseId)) {
             return RenewalStatus.RENEWAL_STATUS_RECOVERED;
         }
-        if (contains(renewed.replaced(), leaseId)) {
+        if (contains(renewed.exceptions().replaced(), leaseId)) {
             return RenewalStatus.RENEWAL_STATUS_REPLACED;
         }
-        return contains(renewed.unknown(), leaseId)
+        return contains(renewed.exceptions().unknown(), leaseId)
                 ? RenewalStatus.RENEWAL_STATUS_UNKNOWN
                 : RenewalStatus.RENEWAL_STATUS_RENEWED;
     }

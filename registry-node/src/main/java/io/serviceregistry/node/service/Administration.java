@@ -3,6 +3,10 @@ package io.serviceregistry.node.service;
 import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.ClusterConfig;
 import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Scope;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.command.ClearOverride;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.Position;
@@ -20,9 +24,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,9 +82,8 @@ public final class Administration {
     }
 
     /** What this node knows of itself, for whoever asks for it. */
-    public NodeStatus status(Caller caller) {
-        admission.admit(caller, Action.LOOK);
-        return self();
+    public CompletableFuture<NodeStatus> status(Caller caller) {
+        return look(caller).thenApply(shown -> self().showing(shown));
     }
 
     /** The same, for the header of another answer. */
@@ -88,19 +93,35 @@ public final class Administration {
 
     /** The members in the order of their ids, each asked now. */
     public CompletableFuture<List<MemberReport>> members(Caller caller) {
-        admission.admit(caller, Action.LOOK);
+        return look(caller).thenCompose(this::askAll);
+    }
+
+    private CompletableFuture<List<MemberReport>> askAll(Predicate<String> shown) {
         List<CompletableFuture<MemberReport>> asked = cluster.members().stream()
                 .sorted(Comparator.comparing(Member::id))
-                .map(this::ask)
+                .map(member -> ask(member, shown))
                 .toList();
         return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
                 .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
     }
 
     /** What this node has seen of the cluster since it started, the newest first. */
-    public List<ClusterEvent> events(Caller caller) {
-        admission.admit(caller, Action.LOOK);
-        return diary.events();
+    public CompletableFuture<List<ClusterEvent>> events(Caller caller) {
+        return look(caller)
+                .thenApply(shown -> diary.events().stream()
+                        .filter(event -> event.heldService().isEmpty() || shown.test(event.heldService()))
+                        .toList());
+    }
+
+    /** Lets a caller look; answers with which held services, {@code namespace/service}, he may hear of. */
+    private CompletableFuture<Predicate<String>> look(Caller caller) {
+        return admission
+                .judgeLocally(admission.admit(caller, Action.LOOK, Need.ANY_GRANT))
+                .thenApply(rights -> held -> {
+                    String[] names = held.split("/", 2);
+                    ServiceKey service = new ServiceKey(names[0], names[1]);
+                    return rights.show(service) || rights.allow(Need.of(Verb.OPERATE, service));
+                });
     }
 
     /** The clock that the events are dated by. */
@@ -110,18 +131,28 @@ public final class Administration {
 
     /** Hands leadership to a member, or to any other than the present leader. */
     public CompletableFuture<Void> transferLeadership(Caller caller, Optional<String> nodeId) {
-        if (nodeId.isPresent() && cluster.find(nodeId.get()).isEmpty()) {
-            List<String> ids = cluster.members().stream().map(Member::id).toList();
-            throw new InvalidFieldException("node_id", nodeId.get(), "one of the members " + ids);
-        }
-        admission.admit(caller, Action.MANAGE);
-        return within(caller, "leadership has not moved in time", control.transferLeadership(nodeId));
+        return manage(
+                caller,
+                "transfer leadership" + nodeId.map(id -> " to " + Quoted.of(id)).orElse(""),
+                "leadership has not moved in time",
+                () -> {
+                    // Behind the gate, as the error names the members.
+                    if (nodeId.isPresent() && cluster.find(nodeId.get()).isEmpty()) {
+                        List<String> ids =
+                                cluster.members().stream().map(Member::id).toList();
+                        throw new InvalidFieldException("node_id", nodeId.get(), "one of the members " + ids);
+                    }
+                    return control.transferLeadership(nodeId);
+                });
     }
 
     /** Adds a member; when the time is over it may still come to that. */
     public CompletableFuture<Void> addMember(Caller caller, Member member) {
-        admission.admit(caller, Action.MANAGE);
-        return within(caller, "the node has not caught up in time; it may yet", control.add(member));
+        return manage(
+                caller,
+                "add member " + member.id(),
+                "the node has not caught up in time; it may yet",
+                () -> control.add(member));
     }
 
     /** Removes a member; when the time is over it may still come to that. */
@@ -129,8 +160,20 @@ public final class Administration {
         if (!ClusterConfig.isId(nodeId)) {
             throw new InvalidFieldException("node_id", nodeId, ClusterConfig.ID_RULE);
         }
-        admission.admit(caller, Action.MANAGE);
-        return within(caller, "the node was not removed in time; it may yet be", control.remove(nodeId));
+        return manage(
+                caller,
+                "remove member " + nodeId,
+                "the node was not removed in time; it may yet be",
+                () -> control.remove(nodeId));
+    }
+
+    private CompletableFuture<Void> manage(
+            Caller caller, String what, String otherwise, Supplier<CompletableFuture<Void>> change) {
+        Pass pass = admission.admit(caller, Action.MANAGE, Need.of(Verb.OPERATE, Scope.EVERYTHING));
+        CompletableFuture<Void> changed = admission
+                .judgeLinearizably(pass, caller.budget())
+                .thenCompose(allowed -> within(caller, otherwise, change.get()));
+        return admission.audit(pass, () -> what).of(changed, done -> OptionalLong.empty());
     }
 
     private CompletableFuture<Void> within(Caller caller, String otherwise, CompletableFuture<Void> change) {
@@ -188,16 +231,18 @@ public final class Administration {
                 .thenApply(Result::position);
     }
 
-    private CompletableFuture<MemberReport> ask(Member member) {
+    private CompletableFuture<MemberReport> ask(Member member, Predicate<String> shown) {
         // While the membership changes no set is committed; then the configuration's word counts.
         boolean voter = consensus
                 .committedVoters()
                 .map(voters -> voters.contains(member.id()))
                 .orElse(true);
         if (member.id().equals(consensus.nodeId())) {
-            return CompletableFuture.completedFuture(new MemberReport(member, voter, Optional.of(self())));
+            return CompletableFuture.completedFuture(
+                    new MemberReport(member, voter, Optional.of(self().showing(shown))));
         }
         return peers.statusOf(member.id(), ASK_MEMBER_FOR)
-                .handle((status, failure) -> new MemberReport(member, voter, Optional.ofNullable(status)));
+                .handle((status, failure) -> new MemberReport(
+                        member, voter, Optional.ofNullable(status).map(said -> said.showing(shown))));
     }
 }

@@ -1,24 +1,51 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.auth.Auth;
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Rights;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.replication.ReadBarrier;
+import io.serviceregistry.node.replication.Views;
 import io.serviceregistry.node.service.NotServingException.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
-/** The gate that each use case asks: may this caller do that, here and now? Thread-safe. */
+/**
+ * The gate that each use case asks: may this caller do that, here and now? Thread-safe, never blocks.
+ *
+ * <p>{@link #admit} finds out who he is, counts the call, and looks whether this node can serve. His rights are then judged by a state. A
+ * refusal by this node's own state is first confirmed with the leader, so a grant holds on every node once it is acknowledged.
+ */
 public final class AdmissionControl {
+    /** For calls that need no majority: without one they are refused after this time. */
+    private static final Duration CONFIRM_WITHIN = Duration.ofSeconds(1);
+
     private final Readiness readiness;
+    private final Auth auth;
+    private final Views views;
+    private final ReadBarrier barrier;
     private final BiConsumer<Caller, Action> witness;
+    private final LongAdder anonymousCalls = new LongAdder();
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
 
-    /** A gate through which whoever asks gets in, while the node can serve. */
-    public AdmissionControl(Readiness readiness) {
-        this(readiness, (caller, action) -> {});
+    /** {@code witness} is told who asks for what, whether he gets in or not. */
+    public AdmissionControl(
+            Readiness readiness, Auth auth, Views views, ReadBarrier barrier, BiConsumer<Caller, Action> witness) {
+        this.readiness = readiness;
+        this.auth = auth;
+        this.views = views;
+        this.barrier = barrier;
+        this.witness = witness;
     }
 
-    /** The same, with somebody who is told who asks for what, whether he gets in or not. */
-    public AdmissionControl(Readiness readiness, BiConsumer<Caller, Action> witness) {
-        this.readiness = readiness;
-        this.witness = witness;
+    /** How many calls came without a name. */
+    public long anonymousCalls() {
+        return anonymousCalls.sum();
     }
 
     /** From now on every request is refused. */
@@ -32,15 +59,67 @@ public final class AdmissionControl {
     }
 
     /**
-     * Lets a request in.
+     * Lets a request in that needs these rights.
      *
      * @throws NotServingException when it must go elsewhere
+     * @throws OverBudgetException when its caller makes too many
      */
-    public void admit(Caller caller, Action action) {
+    Pass admit(Caller caller, Action action, Need... needs) {
         witness.accept(caller, action);
-        if (!action.needsReadyNode()) {
-            return;
+        if (action.needsReadyNode()) {
+            requireServing();
         }
+        Pass pass = new Pass(
+                caller, action, auth.identities().prove(caller.credentials(), caller.address()), List.of(needs), auth);
+        CatalogView view = views.current();
+        if (pass.identity().isAnonymous()) {
+            anonymousCalls.increment();
+        }
+        // Who merely claims a name does not spend its budget.
+        boolean named = !pass.identity().isAnonymous() && pass.findRights(view).isPresent();
+        auth.budgets().spend(action.budget(), named ? pass.identity().toString() : caller.address());
+        pass.noteMissing(view, pass.needs());
+        return pass;
+    }
+
+    /** Judges a call that needs no majority. Without one this node's state decides, if it has ever caught up. */
+    CompletableFuture<Rights> judgeLocally(Pass pass) {
+        CatalogView view = views.current();
+        if (pass.isAllowedBy(view)) {
+            return CompletableFuture.completedFuture(pass.require(view));
+        }
+        return barrier.await(pass.caller().within(CONFIRM_WITHIN)).handle((confirmed, failure) -> {
+            if (failure != null) {
+                requireServing();
+            }
+            return pass.require(views.current());
+        });
+    }
+
+    /** Keeps a command out of the log that apply would refuse anyway: strangers cost no disk. */
+    CompletableFuture<?> judgeBeforeTheLog(Pass pass) {
+        return pass.isAllowedBy(views.current())
+                ? CompletableFuture.completedFuture(null)
+                : barrier.await(pass.caller().budget()).thenApply(pass::require);
+    }
+
+    /** Judges a change that apply does not: by a linearizable view, wherever a revocation could matter. */
+    CompletableFuture<ReadView> judgeLinearizably(Pass pass, Duration within) {
+        CatalogView view = views.current();
+        boolean beyondDoubt =
+                pass.identity().isOperator() || (!auth.inForce(view).closed() && pass.isAllowedBy(view));
+        return (beyondDoubt ? CompletableFuture.completedFuture(view) : barrier.await(within))
+                .thenApply(found -> ReadView.of(found, pass));
+    }
+
+    /** The audit line of a change that begins now. */
+    Audit audit(Pass pass, Supplier<String> what) {
+        boolean wanted =
+                auth.audit().hasFile() || auth.inForce(views.current()).closed() || pass.action() == Action.GRANT;
+        return new Audit(wanted ? Optional.of(auth.audit()) : Optional.empty(), pass.identity(), what);
+    }
+
+    private void requireServing() {
         if (stopping.isDone()) {
             throw stopping();
         }

@@ -1,12 +1,16 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Scope;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.time.Clock;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Finds the state that a backup is made of. Thread-safe, never blocks. */
 public final class Backups {
     private final String version;
-    private final ReadConsistency reads;
+    private final Reads reads;
     private final AdmissionControl admission;
     private final Clock clock;
 
@@ -17,7 +21,7 @@ public final class Backups {
      */
     public Backups(String version, ReadConsistency reads, AdmissionControl admission, Clock clock) {
         this.version = version;
-        this.reads = reads;
+        this.reads = new Reads(reads, admission);
         this.admission = admission;
         this.clock = clock;
     }
@@ -31,11 +35,10 @@ public final class Backups {
      */
     public CompletableFuture<ReadView> state(Caller caller, ReadOptions read) {
         read.check("read");
-        admission.admit(caller, Action.BACK_UP);
-        return reads.view(read, caller.budget()).thenApply(from -> {
-            admission.requireRightState();
-            return from;
-        });
+        Pass pass = admission.admit(caller, Action.BACK_UP, Need.of(Verb.ADMIN, Scope.EVERYTHING));
+        return admission
+                .audit(pass, () -> "back up")
+                .of(reads.view(pass, read), from -> OptionalLong.of(from.state().revision()));
     }
 
     /** The version of this node. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.auth.Credentials;
 import java.time.Duration;
 
 /**
@@ -8,4 +9,9 @@ import java.time.Duration;
  * @param address where the call comes from, as the door sees it; empty when it does not know
  * @param budget how long the answer may take
  */
-public record Caller(String address, Duration budget) {}
+public record Caller(String address, Duration budget, Credentials credentials) {
+    /** His budget, for a step that takes no longer than this. */
+    Duration within(Duration bound) {
+        return budget.compareTo(bound) < 0 ? budget : bound;
+    }
+}

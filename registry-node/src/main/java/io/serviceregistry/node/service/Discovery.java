@@ -1,5 +1,8 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Scope;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.EffectiveStatus;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceView;
@@ -69,7 +72,7 @@ public final class Discovery {
         public Stream<InstanceView> instances() {
             CatalogView view = from.view();
             Stream<InstanceView> all = service.map(only -> view.instancesOf(only).stream())
-                    .orElseGet(() -> view.services(namespace, "", Integer.MAX_VALUE).stream()
+                    .orElseGet(() -> from.services(namespace, "", Integer.MAX_VALUE).stream()
                             .flatMap(each -> view.views(each).stream()));
             return all.filter(choice::keeps);
         }
@@ -91,13 +94,11 @@ public final class Discovery {
     public record ServicesAnswer(ReadView from, List<ServiceSummary> services, String nextPageToken) {}
 
     private final String clusterId;
-    private final ReadConsistency consistency;
-    private final AdmissionControl admission;
+    private final Reads reads;
 
     public Discovery(String clusterId, ReadConsistency consistency, AdmissionControl admission) {
         this.clusterId = clusterId;
-        this.consistency = consistency;
-        this.admission = admission;
+        this.reads = new Reads(consistency, admission);
     }
 
     /** The instances of a service. */
@@ -105,7 +106,8 @@ public final class Discovery {
         ServiceKey key = InstanceRules.service("", query.service());
         Choice choice = Choice.read(query);
         Paging paging = Paging.read(clusterId, key, choice, query);
-        return view(caller, query.read()).thenApply(from -> new ServiceAnswer(from, key, choice, paging));
+        return view(caller, Scope.of(key), query.read())
+                .thenApply(from -> new ServiceAnswer(from, key, choice, paging));
     }
 
     /** Instances of a namespace, or of one of its services. */
@@ -114,13 +116,14 @@ public final class Discovery {
         Optional<ServiceKey> service =
                 query.service().map(name -> InstanceRules.service("", new ServiceKey(namespace, name)));
         Choice choice = Choice.of(query.filter(), SelectorText.read("selector", query.selector()));
-        return view(caller, query.read()).thenApply(from -> new InstancesAnswer(from, namespace, service, choice));
+        return view(caller, service.map(Scope::of).orElse(Scope.somethingIn(namespace)), query.read())
+                .thenApply(from -> new InstancesAnswer(from, namespace, service, choice));
     }
 
     /** One instance, in whatever status; {@link InstanceNotFoundException} when it is not registered. */
     public CompletableFuture<InstanceAnswer> instance(Caller caller, InstanceKey instance, ReadOptions read) {
         InstanceKey key = InstanceRules.key("key", instance);
-        return view(caller, read)
+        return view(caller, Scope.of(key.service()), read)
                 .thenApply(from -> from.view()
                         .find(key)
                         .map(found -> new InstanceAnswer(from, found))
@@ -139,21 +142,24 @@ public final class Discovery {
         int size = (int) FieldRules.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
         PageTokens tokens = PageTokens.ofServices(clusterId, checkedNamespace);
         String after = pageToken.isEmpty() ? "" : tokens.read(pageToken);
-        return view(caller, read)
+        return view(caller, Scope.somethingIn(checkedNamespace), read)
                 .thenApply(from -> page(from, checkedNamespace, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens));
     }
 
-    private CompletableFuture<ReadView> view(Caller caller, ReadOptions read) {
-        read.check("read");
-        admission.admit(caller, Action.READ);
-        return consistency.view(read, caller.budget()).thenApply(from -> {
-            admission.requireRightState();
-            return from;
-        });
+    /** The lease that holds an instance, for one who wants to renew it: he needs no right to discover it. */
+    CompletableFuture<Optional<Long>> findLease(Caller caller, InstanceKey key, ReadOptions read) {
+        Pass pass = reads.admission().admit(caller, Action.RENEW, Need.of(Verb.REGISTER, key.service()));
+        return reads.view(pass, read)
+                .thenApply(from ->
+                        from.view().find(key).map(found -> found.instance().leaseId()));
+    }
+
+    private CompletableFuture<ReadView> view(Caller caller, Scope scope, ReadOptions read) {
+        return reads.view(caller, Need.of(Verb.DISCOVER, scope), read);
     }
 
     private static ServicesAnswer page(ReadView from, String namespace, int size, String after, PageTokens tokens) {
-        List<Service> found = from.view().services(namespace, after, size + 1);
+        List<Service> found = from.services(namespace, after, size + 1);
         boolean more = found.size() > size;
         List<Service> onPage = more ? found.subList(0, size) : found;
         String token = more ? tokens.after(onPage.get(size - 1).key().service()) : "";

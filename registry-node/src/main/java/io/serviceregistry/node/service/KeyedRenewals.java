@@ -1,11 +1,8 @@
 package io.serviceregistry.node.service;
 
 import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.service.ReadOptions.Level;
 import io.serviceregistry.node.service.Registrations.Renewed;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * Renews for callers that know no lease id: whoever says which instance it is renews the lease that holds it. Thread-safe, never
@@ -16,8 +13,6 @@ import java.util.concurrent.CompletionException;
  * registered a moment ago at another node is never taken for unknown.
  */
 public final class KeyedRenewals {
-    private static final ReadOptions LOCAL = new ReadOptions(Level.LOCAL, 0, 0);
-
     private enum Attempt {
         RENEWED,
         REPLACED,
@@ -40,7 +35,7 @@ public final class KeyedRenewals {
      */
     public CompletableFuture<Void> renew(Caller caller, InstanceKey instance) {
         InstanceKey key = InstanceRules.key("key", instance);
-        return attempt(caller, key, LOCAL)
+        return attempt(caller, key, ReadOptions.LOCAL)
                 .thenCompose(first -> first == Attempt.RENEWED
                         ? CompletableFuture.completedFuture(first)
                         : attempt(caller, key, ReadOptions.LINEARIZABLE))
@@ -55,25 +50,11 @@ public final class KeyedRenewals {
     }
 
     private CompletableFuture<Attempt> attempt(Caller caller, InstanceKey key, ReadOptions read) {
-        return leaseOf(caller, key, read)
+        return discovery
+                .findLease(caller, key, read)
                 .thenCompose(lease -> lease.isEmpty()
                         ? CompletableFuture.completedFuture(Attempt.GONE)
-                        : registrations
-                                .renew(caller, new long[] {lease.getAsLong()})
-                                .thenApply(KeyedRenewals::outcome));
-    }
-
-    private CompletableFuture<OptionalLong> leaseOf(Caller caller, InstanceKey key, ReadOptions read) {
-        return discovery
-                .instance(caller, key, read)
-                .thenApply(found -> OptionalLong.of(found.instance().instance().leaseId()))
-                .exceptionally(failure -> {
-                    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                    if (cause instanceof InstanceNotFoundException) {
-                        return OptionalLong.empty();
-                    }
-                    throw new CompletionException(cause);
-                });
+                        : registrations.renew(caller, new long[] {lease.get()}).thenApply(KeyedRenewals::outcome));
     }
 
     private static Attempt outcome(Renewed renewed) {

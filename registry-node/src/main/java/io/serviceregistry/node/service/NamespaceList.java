@@ -1,5 +1,8 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Scope;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -29,13 +32,11 @@ public final class NamespaceList {
     public record Page(ReadView from, List<Summary> namespaces, String nextPageToken) {}
 
     private final String clusterId;
-    private final ReadConsistency consistency;
-    private final AdmissionControl admission;
+    private final Reads reads;
 
     public NamespaceList(String clusterId, ReadConsistency consistency, AdmissionControl admission) {
         this.clusterId = clusterId;
-        this.consistency = consistency;
-        this.admission = admission;
+        this.reads = new Reads(consistency, admission);
     }
 
     /**
@@ -48,12 +49,8 @@ public final class NamespaceList {
         int size = (int) FieldRules.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
         PageTokens tokens = PageTokens.ofNamespaces(clusterId);
         String after = pageToken.isEmpty() ? null : tokens.read(pageToken);
-        read.check("read");
-        admission.admit(caller, Action.READ);
-        return consistency.view(read, caller.budget()).thenApply(from -> {
-            admission.requireRightState();
-            return page(from, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens);
-        });
+        return reads.view(caller, Need.of(Verb.DISCOVER, Scope.SOMETHING), read)
+                .thenApply(from -> page(from, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens));
     }
 
     private static Page page(ReadView from, int size, @Nullable String after, PageTokens tokens) {
@@ -61,13 +58,16 @@ public final class NamespaceList {
         List<Summary> page = new ArrayList<>();
         String last = after;
         ServiceKey next = after == null ? (all.isEmpty() ? null : all.firstKey()) : all.higherKey(endOf(after));
-        while (next != null) {
+        for (; next != null; next = all.higherKey(endOf(next.namespace()))) {
+            List<Service> shown = from.services(next.namespace(), "", Integer.MAX_VALUE);
+            if (shown.isEmpty()) {
+                continue;
+            }
             if (page.size() == size) {
                 return new Page(from, page, last == null ? "" : tokens.after(last));
             }
             last = next.namespace();
-            page.add(summary(from.view(), last));
-            next = all.higherKey(endOf(last));
+            page.add(summary(from.view(), last, shown));
         }
         return new Page(from, page, "");
     }
@@ -77,12 +77,11 @@ public final class NamespaceList {
         return new ServiceKey(namespace, "\u007F");
     }
 
-    private static Summary summary(CatalogView view, String namespace) {
+    private static Summary summary(CatalogView view, String namespace, List<Service> services) {
         int impaired = 0;
         int held = 0;
         int total = 0;
         int healthy = 0;
-        List<Service> services = view.services(namespace, "", Integer.MAX_VALUE);
         for (Service service : services) {
             int well = (int) view.views(service).stream()
                     .filter(instance -> instance.status().healthy())

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.service;
 
 import io.serviceregistry.node.agreement.OwnState;
+import io.serviceregistry.node.auth.Auth;
 import io.serviceregistry.node.core.state.Agreement;
 import io.serviceregistry.node.core.state.Standing;
 import io.serviceregistry.node.core.state.StateImage;
@@ -26,6 +27,7 @@ public final class NodeSelf implements Freshness, Readiness {
     private final Views views;
     private final CoalescedReadBarrier barrier;
     private final Supplier<TlsStatus> tls;
+    private final Auth auth;
     private final Clock clock;
     private final long startedAtNanos;
 
@@ -49,6 +51,7 @@ public final class NodeSelf implements Freshness, Readiness {
             Storage storage,
             Replica replica,
             Supplier<TlsStatus> tls,
+            Auth auth,
             Clock clock) {
         this.version = version;
         this.supportedLevel = supportedLevel;
@@ -58,6 +61,7 @@ public final class NodeSelf implements Freshness, Readiness {
         this.views = replica.state().views();
         this.barrier = replica.barrier();
         this.tls = tls;
+        this.auth = auth;
         this.clock = clock;
         this.startedAtNanos = clock.monotonicNanos();
     }
@@ -117,7 +121,8 @@ public final class NodeSelf implements Freshness, Readiness {
                 agreement(image.agreement()),
                 image.featureLevel(),
                 supportedLevel,
-                tls.get());
+                tls.get(),
+                auth.inForce(view).closed());
     }
 
     private StateAgreement agreement(Agreement compared) {

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.tls.TlsStatus;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What a node knows of itself.
@@ -19,6 +20,7 @@ import java.util.List;
  * @param agreement how its state compares with that of the other nodes
  * @param featureLevel the feature level of the state
  * @param supportedFeatureLevel the highest that the node understands
+ * @param closed true when it asks callers for rights
  */
 public record NodeStatus(
         String nodeId,
@@ -41,7 +43,8 @@ public record NodeStatus(
         StateAgreement agreement,
         int featureLevel,
         int supportedFeatureLevel,
-        TlsStatus tls) {
+        TlsStatus tls,
+        boolean closed) {
     /** A longer list helps nobody: whoever holds so many has one cause to look for. */
     public static final int MAX_HELD = 100;
 
@@ -69,10 +72,38 @@ public record NodeStatus(
                 StateAgreement.NONE,
                 FeatureLevel.FIRST,
                 FeatureLevel.NEWEST,
-                tls);
+                tls,
+                false);
     }
 
     public NodeStatus {
         heldServices = List.copyOf(heldServices);
+    }
+
+    /** Without the held services that are not shown. */
+    NodeStatus showing(Predicate<String> shown) {
+        return new NodeStatus(
+                nodeId,
+                role,
+                leaderId,
+                state,
+                version,
+                ready,
+                notReadyReason,
+                term,
+                commitIndex,
+                stateDigest,
+                instances,
+                leases,
+                services,
+                heldServices.stream().filter(shown).toList(),
+                uptimeMillis,
+                snapshotIndex,
+                diskSlowMillis,
+                agreement,
+                featureLevel,
+                supportedFeatureLevel,
+                tls,
+                closed);
     }
 }

@@ -1,5 +1,9 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.auth.OverBudgetException;
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Scope;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
@@ -31,13 +35,11 @@ public final class OverrideList {
     public record Page(ReadView from, List<StatusOverride> overrides, String nextPageToken) {}
 
     private final String clusterId;
-    private final ReadConsistency consistency;
-    private final AdmissionControl admission;
+    private final Reads reads;
 
     public OverrideList(String clusterId, ReadConsistency consistency, AdmissionControl admission) {
         this.clusterId = clusterId;
-        this.consistency = consistency;
-        this.admission = admission;
+        this.reads = new Reads(consistency, admission);
     }
 
     /**
@@ -53,12 +55,9 @@ public final class OverrideList {
         int size = (int) FieldRules.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
         PageTokens tokens = PageTokens.ofOverrides(clusterId, only);
         OverrideScope after = pageToken.isEmpty() ? null : scope(tokens.read(pageToken));
-        read.check("read");
-        admission.admit(caller, Action.READ);
-        return consistency.view(read, caller.budget()).thenApply(from -> {
-            admission.requireRightState();
-            return page(from, only, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens);
-        });
+        Need need = Need.of(Verb.OPERATE, only.isEmpty() ? Scope.SOMETHING : Scope.somethingIn(only));
+        return reads.view(caller, need, read)
+                .thenApply(from -> page(from, only, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens));
     }
 
     /**
@@ -66,17 +65,18 @@ public final class OverrideList {
      * hear of that in time, or answers no reads any more.
      */
     public CompletableFuture<OptionalInt> registered(Caller caller, OverrideScope scope, long revision) {
+        OverrideScope checked = InstanceRules.scope(scope);
+        Caller hurried = new Caller(caller.address(), caller.within(HEAR_WITHIN), caller.credentials());
         try {
-            admission.admit(caller, Action.READ);
-        } catch (NotServingException e) {
+            return reads.view(
+                            hurried,
+                            Need.of(Verb.OPERATE, Scope.of(checked)),
+                            new ReadOptions(Level.AT_LEAST, revision, 0))
+                    .handle((from, failure) ->
+                            failure == null ? OptionalInt.of(from.view().registered(checked)) : OptionalInt.empty());
+        } catch (NotServingException | OverBudgetException e) {
             return CompletableFuture.completedFuture(OptionalInt.empty()); // the override is set all the same
         }
-        OverrideScope checked = InstanceRules.scope(scope);
-        Duration budget = caller.budget().compareTo(HEAR_WITHIN) < 0 ? caller.budget() : HEAR_WITHIN;
-        return consistency
-                .view(new ReadOptions(Level.AT_LEAST, revision, 0), budget)
-                .handle((from, failure) ->
-                        failure == null ? OptionalInt.of(from.view().registered(checked)) : OptionalInt.empty());
     }
 
     private static Page page(ReadView from, String only, int size, @Nullable OverrideScope after, PageTokens tokens) {
@@ -85,7 +85,8 @@ public final class OverrideList {
         OverrideScope last = after;
         OverrideScope next = after == null ? (all.isEmpty() ? null : all.firstKey()) : all.higherKey(after);
         for (; next != null; next = all.higherKey(next)) {
-            if (only.isEmpty() || next.namespace().equals(only)) {
+            if ((only.isEmpty() || next.namespace().equals(only))
+                    && from.rights().allow(Need.of(Verb.OPERATE, Scope.of(next)))) {
                 if (page.size() == size) {
                     return new Page(from, page, last == null ? "" : tokens.after(text(last)));
                 }

@@ -51,6 +51,17 @@ record PageTokens(String list, String inWords) {
         return new PageTokens(String.join("\n", "overrides", clusterId, namespace), "namespace");
     }
 
+    /** Of all grants. */
+    static PageTokens ofGrants(String clusterId) {
+        return new PageTokens(String.join("\n", "grants", clusterId), "cluster");
+    }
+
+    /** Of the history of a service, or of one of its instances. */
+    static PageTokens ofHistory(String clusterId, ServiceKey service, String instanceId) {
+        return new PageTokens(
+                String.join("\n", "history", clusterId, service.toString(), instanceId), "service and instance id");
+    }
+
     /** Of the instances that a query chooses. */
     static PageTokens ofInstances(String clusterId, ServiceKey service, Choice choice, String selector) {
         // The selector may hold anything and therefore comes last: no other part holds a line break.
@@ -95,6 +106,15 @@ record PageTokens(String list, String inWords) {
             throw invalid();
         }
         return name;
+    }
+
+    /** A number in what was read: a forger may have put anything there. */
+    long number(String text) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw invalid();
+        }
     }
 
     private InvalidPageTokenException invalid() {

@@ -1,9 +1,13 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Scope;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.watch.ChangeHistory;
 import io.serviceregistry.node.watch.ChangeHistory.Past;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * What has changed before somebody looked: the changes that this node keeps in memory for watches, page by page. Thread-safe, never
@@ -26,15 +30,13 @@ public final class PastChanges {
             ReadView from, List<Past> changes, String nextPageToken, long oldestRevision, long newestRevision) {}
 
     private final String clusterId;
-    private final ReadConsistency consistency;
-    private final AdmissionControl admission;
+    private final Reads reads;
     private final ChangeHistory history;
 
     public PastChanges(
             String clusterId, ReadConsistency consistency, AdmissionControl admission, ChangeHistory history) {
         this.clusterId = clusterId;
-        this.consistency = consistency;
-        this.admission = admission;
+        this.reads = new Reads(consistency, admission);
         this.history = history;
     }
 
@@ -44,7 +46,7 @@ public final class PastChanges {
      * @param pageSize 0 means the default
      * @param pageToken from the answer before; empty for the first page
      */
-    public Page page(Caller caller, ChangesQuery query, long pageSize, String pageToken) {
+    public CompletableFuture<Page> page(Caller caller, ChangesQuery query, long pageSize, String pageToken) {
         String namespace = InstanceRules.namespace("namespace", query.namespace());
         FieldRules.optionalName("service", query.service(), InstanceRules.MAX_NAME_BYTES);
         if (!query.instanceId().isEmpty()) {
@@ -54,15 +56,23 @@ public final class PastChanges {
         FieldRules.number("until_millis", query.untilMillis(), 0, Long.MAX_VALUE);
         int size = (int) FieldRules.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
         PageTokens tokens = PageTokens.ofChanges(clusterId, query);
-        Place place = pageToken.isEmpty() ? Place.NEWEST : Place.of(tokens.read(pageToken));
-        admission.admit(caller, Action.READ);
-        ChangeHistory.Page found = history.before(
-                place.revision(),
-                place.index(),
-                past -> isWanted(past, namespace, query),
-                size == 0 ? DEFAULT_PAGE_SIZE : size);
+        Place place = pageToken.isEmpty() ? Place.NEWEST : Place.read(tokens, pageToken);
+        return reads.view(caller, Need.of(Verb.DISCOVER, Scope.somethingIn(namespace)), ReadOptions.LOCAL)
+                .thenApply(from -> page(
+                        from,
+                        tokens,
+                        history.before(
+                                place.revision(),
+                                place.index(),
+                                past -> isWanted(past, namespace, query)
+                                        && from.rights()
+                                                .show(past.change().key().service()),
+                                size == 0 ? DEFAULT_PAGE_SIZE : size)));
+    }
+
+    private static Page page(ReadView from, PageTokens tokens, ChangeHistory.Page found) {
         return new Page(
-                consistency.now(),
+                from,
                 found.changes(),
                 found.mayHaveMore()
                         ? tokens.after(
@@ -92,10 +102,9 @@ public final class PastChanges {
             return new Place(past.revision(), past.index());
         }
 
-        /** Of a text that was made here: the seal of its token says so. */
-        static Place of(String text) {
-            int dot = text.indexOf('.');
-            return new Place(Long.parseLong(text.substring(0, dot)), Integer.parseInt(text.substring(dot + 1)));
+        static Place read(PageTokens tokens, String token) {
+            String[] numbers = tokens.read(token).split("\\.", 2);
+            return new Place(tokens.number(numbers[0]), (int) tokens.number(numbers[numbers.length - 1]));
         }
 
         String text() {

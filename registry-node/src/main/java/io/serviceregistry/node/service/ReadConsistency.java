@@ -1,5 +1,6 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.core.access.Rights;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ReadBarrier;
 import io.serviceregistry.node.replication.Views;
@@ -53,7 +54,7 @@ public final class ReadConsistency {
     }
 
     /**
-     * The view for a read that arrived just now.
+     * The view for a read that arrived just now, without rights yet: use cases ask {@link Reads}.
      *
      * @return completes exceptionally with {@code NoQuorumException} or {@link NotFreshEnoughException}
      */
@@ -70,7 +71,7 @@ public final class ReadConsistency {
     ReadView now() {
         // The age first: what a view published in between adds makes the answer younger than it says, never older.
         OptionalLong ageMillis = freshness.ageMillis();
-        return new ReadView(views.current(), ageMillis);
+        return new ReadView(views.current(), ageMillis, Rights.NONE);
     }
 
     private CompletableFuture<ReadView> local(long maxAgeMillis) {
@@ -87,7 +88,7 @@ public final class ReadConsistency {
     private CompletableFuture<ReadView> atLeast(long revision, Duration budget) {
         CatalogView current = views.current();
         if (current.image().revision() >= revision) {
-            return CompletableFuture.completedFuture(ReadView.of(current));
+            return CompletableFuture.completedFuture(unjudged(current));
         }
         CompletableFuture<CatalogView> reached = views.awaitRevision(revision);
         ScheduledFuture<?> deadline = timer.schedule(
@@ -105,6 +106,10 @@ public final class ReadConsistency {
             view.cancel(false);
             return CompletableFuture.failedFuture(new TooManyWaitingException(MAX_WAITING));
         }
-        return view.whenComplete((found, failure) -> waiting.decrementAndGet()).thenApply(ReadView::of);
+        return view.whenComplete((found, failure) -> waiting.decrementAndGet()).thenApply(ReadConsistency::unjudged);
+    }
+
+    private static ReadView unjudged(CatalogView view) {
+        return new ReadView(view, OptionalLong.empty(), Rights.NONE);
     }
 }

@@ -19,6 +19,8 @@ public record ReadOptions(Level level, long minRevision, long maxAgeMillis) {
 
     public static final ReadOptions LINEARIZABLE = new ReadOptions(Level.LINEARIZABLE, 0, 0);
 
+    static final ReadOptions LOCAL = new ReadOptions(Level.LOCAL, 0, 0);
+
     /** Checks the options; {@code path} leads to them. */
     void check(String path) {
         if (level != Level.AT_LEAST && minRevision != 0) {

@@ -1,8 +1,11 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.core.access.Rights;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.Lease;
+import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.view.CatalogView;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -10,11 +13,17 @@ import java.util.OptionalLong;
  * The view that a read is answered from.
  *
  * @param ageMillis with LOCAL, how old it may be, when that is known
+ * @param rights those of the caller in this very view
  */
-public record ReadView(CatalogView view, OptionalLong ageMillis) {
-    /** A view whose age nobody asked for. */
-    static ReadView of(CatalogView view) {
-        return new ReadView(view, OptionalLong.empty());
+public record ReadView(CatalogView view, OptionalLong ageMillis, Rights rights) {
+    /** A view whose age nobody asked for; throws when it does not allow the call. */
+    static ReadView of(CatalogView view, Pass pass) {
+        return new ReadView(view, OptionalLong.empty(), pass.require(view));
+    }
+
+    /** At most so many services of a namespace that the caller may see, after a name. */
+    List<Service> services(String namespace, String after, int limit) {
+        return view.services(namespace, after, limit, rights::show);
     }
 
     /** Which state it shows. */

@@ -1,5 +1,8 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Scope;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.Position;
@@ -12,7 +15,9 @@ import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.replication.Lane;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -27,14 +32,17 @@ public final class Registrations {
     /** The most leases in one request to renew. */
     public static final int MAX_RENEWALS = 10_000;
 
+    /** After this a holder is better off at another node. */
+    private static final Duration JUDGE_WITHIN = Duration.ofSeconds(1);
+
     /** A granted registration. */
     public record Registered(Position position, long leaseId, long ttlMillis) {}
 
     /** A changed instance. */
     public record Updated(Position position, long modifiedRevision) {}
 
-    /** The outcomes of renewals: whatever is not listed was renewed. */
-    public record Renewed(Position position, Outcome.Renewed exceptions) {}
+    /** The outcomes of renewals: whatever is not listed was renewed. {@code denied} ascends. */
+    public record Renewed(Position position, Outcome.Renewed exceptions, List<Long> denied) {}
 
     private final Submissions submissions;
     private final Renewals renewals;
@@ -75,10 +83,17 @@ public final class Registrations {
     /** Renews leases, 1..{@link #MAX_RENEWALS} different ones; the array stays the caller's. */
     public CompletableFuture<Renewed> renew(Caller caller, long[] leaseIds) {
         long[] sorted = sortedDifferent(leaseIds);
-        admission.admit(caller, Action.REGISTER);
-        return Submissions.accepted(renewals.renew(sorted)).thenApply(result -> {
+        Pass pass = admission.admit(caller, Action.RENEW, Need.of(Verb.REGISTER, Scope.SOMETHING));
+        // Renewals of all callers go into the log as one command, which names none of them.
+        return admission
+                .judgeLinearizably(pass, JUDGE_WITHIN)
+                .thenCompose(from -> renew(RenewalRights.of(pass, from, sorted)));
+    }
+
+    private CompletableFuture<Renewed> renew(RenewalRights leases) {
+        return Submissions.accepted(renewals.renew(leases.allowed())).thenApply(result -> {
             if (result.outcome() instanceof Outcome.Renewed renewed) {
-                return new Renewed(result.position(), renewed);
+                return new Renewed(result.position(), renewed, leases.denied());
             }
             throw unexpected(result);
         });

@@ -3,13 +3,17 @@ package io.serviceregistry.node.service;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.Outcome;
+import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.Result;
-import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.replication.Views;
 import io.serviceregistry.node.replication.Writes;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -42,20 +46,49 @@ public final class Submissions {
      */
     CompletableFuture<Result> submit(
             Caller caller, Action action, Lane lane, @Nullable RequestId request, Command command) {
-        admission.admit(caller, action);
-        StateImage known = views.current().image();
-        if (command.requiredLevel() > known.featureLevel()) {
+        Pass pass = admission.admit(caller, action, Objects.requireNonNull(command.need()));
+        int level = views.current().image().featureLevel();
+        if (command.requiredLevel() > level) {
             // Before the log: a member of an older version would stop there.
-            throw new FeatureLevelTooLowException(command.requiredLevel(), known.featureLevel());
+            throw new FeatureLevelTooLowException(command.requiredLevel(), level);
         }
-        long notAfterMillis =
-                known.timeMillis() + caller.budget().plus(NOT_AFTER_SLACK).toMillis();
-        if (request != null) {
-            return accepted(writes.submit(lane, new LoggedCommand(request, notAfterMillis, command), caller.budget()));
+        CompletableFuture<Result> result = admission
+                .judgeBeforeTheLog(pass)
+                .thenCompose(allowed -> write(
+                        pass, lane, request, command, views.current().image().featureLevel() >= FeatureLevel.RIGHTS));
+        return admission
+                .audit(pass, () -> Audit.words(command))
+                .of(accepted(result), done -> OptionalLong.of(done.position().revision()));
+    }
+
+    /** {@code named} is whether the log takes the names of callers. */
+    private CompletableFuture<Result> write(
+            Pass pass, Lane lane, @Nullable RequestId request, Command command, boolean named) {
+        Duration budget = pass.caller().budget();
+        long notAfterMillis = views.current().image().timeMillis()
+                + budget.plus(NOT_AFTER_SLACK).toMillis();
+        RequestId id = request != null ? request : identity.begin();
+        CompletableFuture<Result> written = writes.submit(
+                lane, new LoggedCommand(id, notAfterMillis, command, named ? pass.identity() : null), budget);
+        if (request == null) {
+            written = written.whenComplete((result, failure) -> identity.answered(id));
         }
-        RequestId own = identity.begin();
-        return accepted(writes.submit(lane, new LoggedCommand(own, notAfterMillis, command), caller.budget())
-                .whenComplete((result, failure) -> identity.answered(own)));
+        return written.thenCompose(result -> {
+            if (!(result.outcome() instanceof Outcome.Rejected rejected)
+                    || !rejected.reason().isDenial()) {
+                return CompletableFuture.completedFuture(result);
+            }
+            if (rejected.detail() != 0) {
+                throw new IndeterminateOutcomeException(
+                        "the right was taken away after an earlier attempt of this request");
+            }
+            if (!named) {
+                return write(pass, lane, request, command, true); // the level has risen since
+            }
+            throw rejected.reason() == Rejection.UNAUTHENTICATED
+                    ? DeniedException.wrongToken(pass.identity())
+                    : DeniedException.lacking(pass.identity(), String.valueOf(command.need()));
+        });
     }
 
     /** Turns refusals into exceptions. */

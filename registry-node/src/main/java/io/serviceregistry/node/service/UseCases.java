@@ -9,4 +9,6 @@ public record UseCases(
         OverrideList overrides,
         Backups backups,
         NamespaceList namespaces,
-        PastChanges pastChanges) {}
+        PastChanges pastChanges,
+        Granting granting,
+        ServiceHistory history) {}

@@ -36,15 +36,13 @@ public final class Watches {
     static final int MAX_SPREAD_MILLIS = 10_000;
 
     private final String clusterId;
-    private final ReadConsistency consistency;
-    private final AdmissionControl admission;
+    private final Reads reads;
     private final WatchHub hub;
 
     /** Watches of this hub; all end when {@code admission} stops: by themselves they would never end. */
     public Watches(String clusterId, ReadConsistency consistency, AdmissionControl admission, WatchHub hub) {
         this.clusterId = clusterId;
-        this.consistency = consistency;
-        this.admission = admission;
+        this.reads = new Reads(consistency, admission);
         this.hub = hub;
         admission.whenStopping(() -> hub.endAll(AdmissionControl.stopping()));
     }
@@ -62,20 +60,18 @@ public final class Watches {
         WatchFilter filter = filter(query);
         query.read().check("read");
         Optional<Resume> resume = query.resume().map(this::resume);
-        admission.admit(caller, Action.WATCH);
-        return consistency
-                .view(query.read(), caller.budget())
+        Pass pass = reads.admission().admit(caller, Action.WATCH, WatchRights.needs(filter));
+        return reads.view(pass, query.read())
                 .thenCompose(from -> isBehind(from, resume)
-                        ? consistency.view(
-                                ReadOptions.LINEARIZABLE, caller.budget()) // then it has come, if it ever was
+                        ? reads.view(pass, ReadOptions.LINEARIZABLE) // then it has come, if it ever was
                         : CompletableFuture.completedFuture(from))
                 .thenApply(from -> {
-                    admission.requireRightState();
                     resume.filter(point -> isBehind(from, resume)).ifPresent(point -> {
                         throw new RevisionInFutureException(
                                 point.revision(), from.view().image().revision());
                     });
-                    return hub.watch(new WatchStart(from.view(), resume), filter, outlet);
+                    WatchRights rights = new WatchRights(pass, from, filter);
+                    return hub.watch(new WatchStart(from.view(), resume, rights), rights.narrowed(), outlet);
                 });
     }
 
@@ -123,7 +119,7 @@ public final class Watches {
 
     /** This node's state now, and how old it may be. */
     public ReadView now() {
-        return consistency.now();
+        return reads.consistency().now();
     }
 
     /** Over how long a time the watches of this node are to come back when they lose it. */

@@ -35,7 +35,7 @@ record NodeNames(String clusterId) {
         return uris.size() == 1 ? Quoted.of(uris.get(0)) : uris.size() + " URIs";
     }
 
-    private static List<String> uris(X509Certificate certificate) {
+    static List<String> uris(X509Certificate certificate) {
         try {
             return Stream.ofNullable(certificate.getSubjectAlternativeNames())
                     .flatMap(Collection::stream)

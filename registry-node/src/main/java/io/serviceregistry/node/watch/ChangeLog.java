@@ -43,7 +43,7 @@ final class ChangeLog {
         last = next.revision();
         ring[slot(last)] = entry;
         count++;
-        changes += next.changes().size();
+        changes += size(next);
         bytes += entry.bytes();
         while (count > 1 && (changes > maxChanges || bytes > maxBytes)) {
             dropOldest();
@@ -88,7 +88,7 @@ final class ChangeLog {
         int oldest = slot(first());
         Kept dropped = ring[oldest];
         if (dropped != null) {
-            changes -= dropped.changes().changes().size();
+            changes -= size(dropped.changes());
             bytes -= dropped.bytes();
         }
         ring[oldest] = null;
@@ -105,6 +105,11 @@ final class ChangeLog {
 
     private int slot(long revision) {
         return (int) (revision & (ring.length - 1));
+    }
+
+    /** A change of rights changes no instance, and takes a place all the same. */
+    private static int size(ChangeSet set) {
+        return Math.max(1, set.changes().size());
     }
 
     private static long bytes(ChangeSet set) {

@@ -44,6 +44,7 @@ public final class Subscription {
     private static final long NO_BOOKMARK = -1;
 
     private final WatchFilter filter;
+    private final WatchPermit permit;
     private final WatchOutlet outlet;
     private final StepLimits limits;
     private final ChangeLog log;
@@ -82,6 +83,7 @@ public final class Subscription {
      */
     Subscription(
             WatchFilter filter,
+            WatchPermit permit,
             WatchOutlet outlet,
             long position,
             @Nullable CatalogView snapshot,
@@ -92,6 +94,7 @@ public final class Subscription {
             WatchCounts counts,
             Consumer<Subscription> onEnd) {
         this.filter = filter;
+        this.permit = permit;
         this.outlet = outlet;
         this.limits = limits;
         this.log = log;
@@ -136,6 +139,11 @@ public final class Subscription {
     /** By how many revisions its reader is behind the last one, from the first that may matter to it on. */
     long lag(long lastRevision) {
         return pending.countTo(lastRevision);
+    }
+
+    /** Ends the watch if its reader may not have it any more. */
+    void review() {
+        permit.findEnd(current.get()).ifPresent(this::end);
     }
 
     /** Ends the watch. */
@@ -239,6 +247,12 @@ public final class Subscription {
     }
 
     private void send(WatchContent content) {
+        // By a state that is at least as new as the content: nothing from after a revocation gets out.
+        Optional<RuntimeException> end = permit.findEnd(current.get());
+        if (end.isPresent()) {
+            finish(end.get());
+            return;
+        }
         silentTicks.set(0);
         counts.countSent();
         outlet.send(content);

@@ -29,6 +29,7 @@ public final class WatchHub {
     private final Subscriptions subscriptions = new Subscriptions();
     private final WatchCounts counts = new WatchCounts();
     private volatile long worstLag;
+    private long reviewedAtRevision;
     private @Nullable RuntimeException ended;
 
     /**
@@ -48,7 +49,18 @@ public final class WatchHub {
 
     /** Commands changed the catalog, in this order, and the state with it is published. */
     public void changed(List<ChangeSet> changes) {
-        thread.execute(() -> changes.forEach(this::append));
+        thread.execute(() -> {
+            changes.forEach(this::append);
+            reviewIfRightsChanged();
+        });
+    }
+
+    private void reviewIfRightsChanged() {
+        long revision = current.get().image().access().revision();
+        if (revision != reviewedAtRevision) {
+            reviewedAtRevision = revision;
+            subscriptions.all().forEach(Subscription::review);
+        }
     }
 
     private void append(ChangeSet changes) {
@@ -78,6 +90,7 @@ public final class WatchHub {
             for (Subscription each : subscriptions.all()) {
                 worst = Math.max(worst, each.lag(last));
                 each.tick(first);
+                each.review();
             }
             worstLag = worst;
             subscriptions.nextTurn().forEach(each -> each.bookmark(last));
@@ -98,6 +111,7 @@ public final class WatchHub {
                 start.resume().map(Resume::revision).orElse(start.view().image().revision());
         Subscription subscription = new Subscription(
                 filter,
+                start.permit(),
                 outlet,
                 position,
                 start.resume().isPresent() ? null : start.view(),
@@ -123,7 +137,8 @@ public final class WatchHub {
             follow(subscription, start.view().image().revision());
         } else if (!resume.sameCluster()) {
             replace(subscription, start.view(), Reason.OTHER_CLUSTER);
-        } else if (resume.revision() + 1 < log.first()) {
+        } else if (resume.revision() + 1 < log.first()
+                || resume.revision() < start.permit().unchangedSince()) {
             replace(subscription, start.view(), Reason.HISTORY_GONE);
         } else {
             follow(subscription, resume.revision());

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param view the state to begin with, unless its reader has one that changes lead from
  * @param resume what the reader has
  */
-public record WatchStart(CatalogView view, Optional<Resume> resume) {
+public record WatchStart(CatalogView view, Optional<Resume> resume, WatchPermit permit) {
     /**
      * The state that an earlier watch has left its reader with.
      *

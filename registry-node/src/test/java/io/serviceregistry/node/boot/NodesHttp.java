@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.util.JsonFormat;
+import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.proto.v1.SetGrantRequest;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,21 +19,60 @@ import java.time.Duration;
 
 /** Requests to the nodes' HTTP ports. */
 final class NodesHttp {
-    private final HttpClient client = HttpClient.newHttpClient();
+    private final HttpClient client;
+    private final String token;
     private final NodesInOneJvm nodes;
 
     NodesHttp(NodesInOneJvm nodes) {
+        this(nodes, HttpClient.newHttpClient(), "");
+    }
+
+    private NodesHttp(NodesInOneJvm nodes, HttpClient client, String token) {
+        this.client = client;
+        this.token = token;
         this.nodes = nodes;
     }
 
+    /** The same with a token; none when it is empty. */
+    NodesHttp showing(String other) {
+        return new NodesHttp(nodes, client, other);
+    }
+
+    /** Makes a grant through a node. */
+    void grant(String node, SetGrant grant) throws Exception {
+        SetGrantRequest.Builder request =
+                SetGrantRequest.newBuilder().setWho(grant.who()).setTokenHash(grant.tokenHash());
+        grant.rules()
+                .forEach(rule -> request.addRulesBuilder()
+                        .addAllVerbsValue(
+                                rule.verbs().stream().map(Verb::number).toList())
+                        .setNamespace(rule.namespace())
+                        .setService(rule.service()));
+        ok("POST", node, "/v1/grants", JsonFormat.printer().print(request));
+    }
+
     HttpResponse<String> send(String method, String node, String path, String body) throws Exception {
+        return client.send(request(method, node, path, body), BodyHandlers.ofString());
+    }
+
+    /** Also of an answer that never ends. */
+    int status(String method, String node, String path, String body) throws Exception {
+        HttpResponse<InputStream> answer = client.send(request(method, node, path, body), BodyHandlers.ofInputStream());
+        answer.body().close();
+        return answer.statusCode();
+    }
+
+    private HttpRequest request(String method, String node, String path, String body) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(nodes.http(node) + path))
                 .timeout(Duration.ofSeconds(30))
                 .method(method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
         if (!body.isEmpty()) {
             request.header("content-type", "application/json");
         }
-        return client.send(request.build(), BodyHandlers.ofString());
+        if (!token.isEmpty()) {
+            request.header("authorization", "Bearer " + token);
+        }
+        return request.build();
     }
 
     JsonNode ok(String method, String node, String path, String body) throws Exception {

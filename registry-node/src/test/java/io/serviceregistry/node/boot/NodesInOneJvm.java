@@ -88,7 +88,7 @@ final class NodesInOneJvm implements AutoCloseable {
         ids.add("n1");
     }
 
-    private NodesInOneJvm(
+    NodesInOneJvm(
             int nodes,
             Path directory,
             UnaryOperator<String> settings,

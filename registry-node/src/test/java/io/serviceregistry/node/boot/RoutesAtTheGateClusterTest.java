@@ -1,86 +1,141 @@
 package io.serviceregistry.node.boot;
 
-import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.http.rest.SchemaPaths;
+import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.service.Action;
-import io.serviceregistry.node.service.AdmissionControl;
-import io.serviceregistry.node.service.Readiness;
+import io.serviceregistry.node.service.Caller;
+import io.serviceregistry.node.testkit.Gates;
+import io.serviceregistry.node.testkit.Right;
+import io.serviceregistry.node.testkit.Right.Verdict;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every HTTP route of a node, with what it asks the gate for. Those made of methods of the schema are in {@code rpc.GateTest}. */
+/** Every HTTP route of a closed node, with the right that it needs and what it asks the gate for. One that is not here fails the build. */
 class RoutesAtTheGateClusterTest {
-    private static final String ORDERS = """
-            {"serviceName": "orders", "host": "10.0.0.7", "port": 1}""";
+    /** Route, right, action, a good body. {@code SERVICE} is the path of a service, {@code _} a name. */
+    private static final String TABLE = """
+            POST   /register                          REGISTER  REGISTER ORDERS
+            POST   /heartbeat                         REGISTER  RENEW    ORDERS
+            PUT    /heartbeat/_                       REGISTER  RENEW
+            GET    /discover/_                        DISCOVER  READ
+            GET    /services                          DISCOVER  READ
+            GET    /services/_/instances              DISCOVER  READ
+            POST   /deregister                        REGISTER  REGISTER ORDERS
+            DELETE /deregister/_                      REGISTER  REGISTER
+            GET    /prometheus/sd                     DISCOVER  READ
+            GET    /metrics                           ANY_GRANT LOOK
+            GET    /health                            PUBLIC    -
+            GET    /livez                             PUBLIC    -
+            GET    /readyz                            PUBLIC    -
+            GET    /openapi.json                      PUBLIC    -
+            GET    /                                  PUBLIC    -
+            GET    /ui                                PUBLIC    -
+            GET    /ui/FILE                           PUBLIC    -
+            POST   SERVICE/instances                  REGISTER  REGISTER {'instance': {'key': {'instance_id': 'orders'}}}
+            POST   /v1/leases:renew                   REGISTER  RENEW    {'lease_ids': [2]}
+            PATCH  SERVICE/instances/_                REGISTER  REGISTER {'weight': 2}
+            GET    SERVICE/instances                  DISCOVER  READ
+            GET    SERVICE/instances/_                DISCOVER  READ
+            DELETE SERVICE/instances/_                REGISTER  REGISTER
+            GET    /v1/namespaces                     DISCOVER  READ
+            GET    /v1/namespaces/_/services          DISCOVER  READ
+            GET    /v1/changes                        DISCOVER  READ
+            GET    /v1/watch                          DISCOVER  WATCH
+            GET    /v1/watch:poll                     DISCOVER  WATCH
+            GET    /v1/status                         ANY_GRANT LOOK
+            GET    /v1/members                        ANY_GRANT LOOK
+            GET    /v1/cluster-events                 ANY_GRANT LOOK
+            POST   /v1/members                        OPERATE   MANAGE   {'node_id': 'n1', 'grpc_address': 'h:1', 'peer_address': 'h:2', 'raft_address': 'h:3'}
+            DELETE /v1/members/_                      OPERATE   MANAGE
+            POST   /v1/leadership:transfer            OPERATE   MANAGE   {'node_id': 'n1'}
+            PUT    SERVICE/instances/_/override       OPERATE   OVERRULE {'status': 'DOWN'}
+            PUT    SERVICE/override                   OPERATE   OVERRULE {'status': 'DOWN'}
+            PUT    /v1/namespaces/_/zones/_/override  OPERATE   OVERRULE {'status': 'DOWN'}
+            GET    /v1/overrides                      OPERATE   READ
+            DELETE SERVICE/instances/_/override       OPERATE   OVERRULE
+            DELETE SERVICE/override                   OPERATE   OVERRULE
+            DELETE /v1/namespaces/_/zones/_/override  OPERATE   OVERRULE
+            DELETE SERVICE/hold                       OPERATE   OVERRULE
+            GET    SERVICE/history                    OPERATE   READ
+            GET    /v1/whoami                         NOTHING   LOOK
+            POST   /v1/grants                         ADMIN     GRANT    {'who': 'jwt:ana'}
+            GET    /v1/grants                         ADMIN     READ
+            POST   /v1/grants:revoke                  ADMIN     GRANT    {'who': 'jwt:ana'}
+            PUT    /v1/access-mode                    ADMIN     GRANT    {'mode': 'CLOSED'}
+            GET    /v1/missing-rights                 ADMIN     READ
+            """;
 
-    /** A heartbeat by name looks its lease up first. Routes that ask for nothing name no service and no instance. */
-    private static final Map<String, List<Action>> ACTIONS = Map.ofEntries(
-            entry("POST /register", List.of(Action.REGISTER)),
-            entry("POST /heartbeat", List.of(Action.READ, Action.REGISTER)),
-            entry("POST /deregister", List.of(Action.REGISTER)),
-            entry("PUT /heartbeat/:id", List.of(Action.READ, Action.REGISTER)),
-            entry("DELETE /deregister/:id", List.of(Action.REGISTER)),
-            entry("GET /discover/:service", List.of(Action.READ)),
-            entry("GET /services", List.of(Action.READ)),
-            entry("GET /services/:service/instances", List.of(Action.READ)),
-            entry("GET /prometheus/sd", List.of(Action.READ)),
-            entry("GET /health", List.of()),
-            entry("GET /livez", List.of()),
-            entry("GET /readyz", List.of()),
-            entry("GET /metrics", List.of()),
-            entry("GET /openapi.json", List.of()),
-            entry("GET /", List.of()),
-            entry("GET /ui", List.of()),
-            entry("GET /ui/FILE", List.of()));
+    private static final String ORDERS = "{'serviceName': 'orders', 'host': '10.0.0.7', 'port': 1}";
 
     private final Queue<Action> asked = new ConcurrentLinkedQueue<>();
     private final NodeParts witnessed = new NodeParts() {
         @Override
-        public AdmissionControl gate(Readiness readiness) {
-            return new AdmissionControl(readiness, (caller, action) -> asked.add(action));
+        public void atTheGate(Caller caller, Action action) {
+            asked.add(action);
         }
     };
 
     @Test
-    void everyRouteAsksForWhatItsCallerWants(@TempDir Path directory) throws Exception {
-        Map<String, List<Action>> found = new TreeMap<>();
-        try (NodesInOneJvm nodes = new NodesInOneJvm(1, directory, "", id -> witnessed)) {
-            await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(
-                            () -> assertThat(nodes.status("n1").getReady()).isTrue());
+    void eachServesWhoHasItsRightAndNobodyElse(@TempDir Path directory) throws Exception {
+        Path operators = Files.writeString(directory.resolve("operators"), "root " + Gates.hash("root"));
+        String closed = "auth: {mode: closed, operators: " + operators + '}';
+        List<String[]> rows = TABLE.replace("SERVICE", "/v1/namespaces/_/services/_")
+                .lines()
+                .map(line -> line.split(" +", 5))
+                .toList();
+        try (NodesInOneJvm nodes = new NodesInOneJvm(1, directory, closed, id -> witnessed)) {
+            assertThat(nodes.routes("n1").stream()
+                            .map(RoutesAtTheGateClusterTest::asInTheTable)
+                            .distinct())
+                    .containsExactlyInAnyOrderElementsOf(
+                            rows.stream().map(row -> row[0] + ' ' + row[1]).toList());
             NodesHttp http = new NodesHttp(nodes);
-            for (String route : nodes.routes("n1")) {
-                String method = route.startsWith("/") ? "GET" : route.substring(0, route.indexOf(' '));
-                String path = route.substring(route.indexOf('/'));
-                if (SchemaPaths.all().contains(path)) {
-                    continue;
-                }
-                http.send("POST", "n1", "/register", ORDERS);
-                asked.clear();
-                int status = http.send(
-                                method,
-                                "n1",
-                                path.replace(":service", "orders").replace(":id", "orders:10.0.0.7:1"),
-                                method.equals("POST") ? ORDERS : "")
-                        .statusCode();
-
-                assertThat(status).as(route).isLessThan(400);
-                found.put(
-                        method + ' ' + path.replaceFirst("^/ui/.*(\\.(js|css|html|svg)|LICENSE)$", "/ui/FILE"),
-                        List.copyOf(asked));
+            for (SetGrant grant : Right.grants()) {
+                await().pollDelay(Duration.ZERO)
+                        .atMost(Duration.ofSeconds(60))
+                        .untilAsserted(() -> http.showing(Gates.token("root")).grant("n1", grant));
+            }
+            for (String[] row : rows) {
+                tryAllCallers(http, row);
             }
         }
+    }
 
-        assertThat(found).isEqualTo(new TreeMap<>(ACTIONS));
+    private void tryAllCallers(NodesHttp http, String[] row) throws Exception {
+        String path = row[1].replaceFirst("^/(heartbeat|deregister)/_", "/$1/orders:10.0.0.7:1")
+                .replace("_", "orders")
+                .replace("FILE", "index.html");
+        String body = row.length > 4 ? row[4].replace("ORDERS", ORDERS).replace('\'', '"') : "";
+        for (Map.Entry<String, Verdict> caller :
+                Right.valueOf(row[2]).verdicts().entrySet()) {
+            asked.clear();
+            int status = http.showing(caller.getKey()).status(row[0], "n1", path, body);
+
+            Verdict verdict = status == 401 ? Verdict.UNAUTHENTICATED : status == 403 ? Verdict.DENIED : Verdict.LET_IN;
+            assertThat(verdict)
+                    .as("%s %s by %s: %s", row[0], path, caller.getKey(), status)
+                    .isEqualTo(caller.getValue());
+            assertThat(status).as(path).isLessThan(500);
+            assertThat(Objects.toString(asked.peek(), "-")).as(path).isEqualTo(row[3]);
+        }
+    }
+
+    private static String asInTheTable(String route) {
+        String method = route.startsWith("/") ? "GET" : route.substring(0, route.indexOf(' '));
+        return method
+                + ' '
+                + route.substring(route.indexOf('/'))
+                        .replaceAll("/:[^/]+", "/_")
+                        .replaceFirst("^/ui/.*(\\.(js|css|html|svg)|LICENSE)$", "/ui/FILE");
     }
 }

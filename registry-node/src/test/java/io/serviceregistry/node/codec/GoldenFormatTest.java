@@ -9,6 +9,8 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import io.serviceregistry.node.core.access.Identity;
+import io.serviceregistry.node.core.access.Rule;
 import io.serviceregistry.node.core.command.AdoptSettings;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.BeginTerm;
@@ -26,6 +28,9 @@ import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.ReleaseHold;
 import io.serviceregistry.node.core.command.RenewLeases;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.command.RevokeGrant;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.ClusterSettings;
@@ -39,6 +44,7 @@ import io.serviceregistry.node.core.model.StateReport;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.ZoneKey;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -110,12 +116,24 @@ class GoldenFormatTest {
 
     @Test
     void whatLevel3AddsIsWrittenAsBeforeAndRead() throws IOException {
-        StateImage image = Images.withEverything(3);
-        HexFile snapshots = snapshotFile("snapshot-level3.hex", image);
+        assertSnapshotOfLevel(3);
+    }
+
+    private void assertSnapshotOfLevel(int level) throws IOException {
+        StateImage image = Images.withEverything(level);
+        HexFile snapshots = snapshotFile("snapshot-level" + level + ".hex", image);
         assertThat(snapshots.text()).isEqualTo(snapshots.golden());
         Path file = directory.resolve("snapshot.7_4711");
         Files.write(file, snapshots.goldenBytes());
         assertThat(SnapshotFile.read(file, CLUSTER)).isEqualTo(image);
+    }
+
+    @Test
+    void whatLevel4AddsIsWrittenAsBeforeAndRead() throws IOException {
+        HexFile entries = entryFile("entry-level4.hex", entryWithRights());
+        assertThat(entries.text()).isEqualTo(entries.golden());
+        assertThat(EntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(entryWithRights());
+        assertSnapshotOfLevel(4);
     }
 
     @Test
@@ -129,6 +147,7 @@ class GoldenFormatTest {
                 io.serviceregistry.proto.log.v1.Entry.parseFrom(
                         higherEntryFile().goldenBytes()),
                 present);
+        addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(entryWithRights())), present);
         for (int level = 2; level <= FeatureLevel.NEWEST; level++) {
             records(snapshotFile("snapshot-level" + level + ".hex", Images.withEverything(level))
                             .goldenBytes())
@@ -225,6 +244,18 @@ class GoldenFormatTest {
                 7, 86_400_000, commands.stream().map(LoggedCommand::internal).toList());
     }
 
+    private static Entry entryWithRights() {
+        Identity caller = new Identity(List.of("spiffe://prod/ci"), "token:ana", "00ff", "10.0.0.9");
+        return new Entry(
+                7,
+                86_400_000,
+                List.of(
+                        Gates.by(caller, new SetGrant("token:shop", List.of(Rule.EVERYTHING), "why", 1_000L, "abcd")),
+                        Gates.by(caller, new RevokeGrant("token:shop")),
+                        LoggedCommand.internal(new SetClosed(true))),
+                1_800_000_000_000L);
+    }
+
     private static StateImage higherImage() {
         return Images.withEverything(2);
     }
@@ -243,7 +274,9 @@ class GoldenFormatTest {
 
     private static HexFile entryFile(String name, Entry entry) {
         HexFile file = new HexFile(name);
-        file.add("Entry", EntryCodec.encode(new Entry(entry.proposerTerm(), entry.timeMillis(), List.of())));
+        file.add(
+                "Entry",
+                EntryCodec.encode(new Entry(entry.proposerTerm(), entry.timeMillis(), List.of(), entry.wallMillis())));
         for (LoggedCommand command : entry.commands()) {
             file.add(command.command().getClass().getSimpleName(), field(CommandCodec.toProto(command)));
         }

@@ -64,6 +64,8 @@ class ImageCodecTest {
                     regrown(image.clients(), random),
                     regrown(image.requests(), random),
                     image.agreement(),
+                    image.access(),
+                    image.history(),
                     image.digest());
             assertThat(bytes(other)).as("seed %s", seed).isEqualTo(bytes(image));
         }

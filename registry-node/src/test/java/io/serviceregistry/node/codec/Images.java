@@ -1,5 +1,8 @@
 package io.serviceregistry.node.codec;
 
+import io.serviceregistry.node.core.access.Access;
+import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.access.Rule;
 import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.Rejection;
@@ -8,6 +11,7 @@ import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.Deed;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Instance;
@@ -108,6 +112,21 @@ final class Images {
         }
         contents.replacedLeases.put(9L, new ReplacedLease(9, InstanceKey.of("default", "payments", "i-1")));
         contents.replacedLeases.put(10L, new ReplacedLease(10, InstanceKey.of("default", "gone", "i-1")));
+        if (featureLevel >= FeatureLevel.RIGHTS) {
+            Grant grant = new Grant("token:shop", List.of(Rule.EVERYTHING), "why", 90_000_000, "abcd");
+            contents.access = new Access(true, 9_000, TreePMap.singleton(grant.who(), grant));
+            contents.history = TreePMap.singleton(
+                    5L,
+                    new Deed(
+                            5,
+                            9_001,
+                            1_800_000_000_000L,
+                            InstanceKey.of("default", "gone", "i-1"),
+                            ChangeReason.UPDATED,
+                            "token:shop",
+                            "10.0.0.9",
+                            "weight 1 to 2"));
+        }
         contents.agreement = new Agreement(
                 4_700,
                 List.of(
@@ -171,7 +190,8 @@ final class Images {
         outcomes.add(Outcome.DONE);
         outcomes.add(new Outcome.Renewed(List.of(14L, 16L), List.of(9L), List.of(3L, 4L)));
         for (Rejection reason : Rejection.values()) {
-            if (featureLevel < FeatureLevel.WIDE_OVERRIDES && SINCE_WIDE_OVERRIDES.contains(reason)) {
+            if ((featureLevel < FeatureLevel.WIDE_OVERRIDES && SINCE_WIDE_OVERRIDES.contains(reason))
+                    || (featureLevel < FeatureLevel.RIGHTS && reason.number() >= Rejection.UNAUTHENTICATED.number())) {
                 continue;
             }
             outcomes.add(new Outcome.Rejected(reason, 1_000 + reason.number()));
@@ -191,6 +211,8 @@ final class Images {
         private final TreeMap<RememberedRequest.Key, RememberedRequest> requests = new TreeMap<>();
         private final TreeMap<Long, ReplacedLease> replacedLeases = new TreeMap<>();
         private Agreement agreement = Agreement.NONE;
+        private Access access = Access.UNUSED;
+        private TreePMap<Long, Deed> history = TreePMap.empty();
 
         Contents(StateImage.Scalars scalars) {
             this.scalars = scalars;
@@ -225,6 +247,8 @@ final class Images {
                     TreePMap.from(clients),
                     TreePMap.from(requests),
                     agreement,
+                    access,
+                    history,
                     0);
             return new RegistryState(contents).image();
         }

@@ -1,5 +1,8 @@
 package io.serviceregistry.node.codec;
 
+import io.serviceregistry.node.core.access.Identity;
+import io.serviceregistry.node.core.access.Rule;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.command.AdoptSettings;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.BeginTerm;
@@ -21,6 +24,9 @@ import io.serviceregistry.node.core.command.ReleaseHold;
 import io.serviceregistry.node.core.command.RenewLeases;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.core.command.RevokeGrant;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.ChangeReason;
@@ -73,12 +79,16 @@ final class Values {
     }
 
     Entry entry() {
-        return new Entry(number(), number(), list(6, this::command));
+        return new Entry(number(), number(), list(6, this::command), number());
     }
 
     LoggedCommand command() {
         RequestId request = random.nextBoolean() ? null : new RequestId(text(), number(), number(), number());
-        return new LoggedCommand(request, number(), bareCommand(random.nextInt(14)));
+        return new LoggedCommand(
+                request,
+                number(),
+                bareCommand(random.nextInt(17)),
+                orNull(() -> new Identity(list(3, this::text), text(), text(), text())));
     }
 
     private Command bareCommand(int kind) {
@@ -97,6 +107,15 @@ final class Values {
             case 11 -> new Barrier();
             case 12 -> new CompareStates(number(), number(), list(4, this::report));
             case 13 -> new RaiseFeatureLevel(number(), smallNumber());
+            case 14 ->
+                new SetGrant(
+                        text(),
+                        list(3, () -> new Rule(list(4, () -> pick(Verb.values())), text(), text())),
+                        orNull(this::text),
+                        orNull(this::number),
+                        text());
+            case 15 -> new RevokeGrant(text());
+            case 16 -> new SetClosed(random.nextBoolean());
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }

@@ -25,8 +25,11 @@ class SchemaFilesTest {
 
     @Test
     void everythingThatThePublicSchemaImportsIsThere() throws Exception {
-        Deque<String> toRead = new ArrayDeque<>(
-                List.of("registry/v1/registration.proto", "registry/v1/discovery.proto", "registry/v1/admin.proto"));
+        Deque<String> toRead = new ArrayDeque<>(List.of(
+                "registry/v1/registration.proto",
+                "registry/v1/discovery.proto",
+                "registry/v1/access.proto",
+                "registry/v1/admin.proto"));
         Set<String> read = new HashSet<>();
         while (!toRead.isEmpty()) {
             String name = toRead.remove();

@@ -17,6 +17,7 @@ import io.serviceregistry.node.service.RequestIdentity;
 import io.serviceregistry.node.service.StateAgreement;
 import io.serviceregistry.node.service.StatePoint;
 import io.serviceregistry.node.service.Submissions;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.testkit.Plaintext;
 import io.serviceregistry.node.tls.TlsStatus;
@@ -52,7 +53,7 @@ public final class HttpDoor implements AutoCloseable {
     private final ObjectMapper json = new ObjectMapper();
     private final HttpServer server;
 
-    private final AdmissionControl admission = new AdmissionControl(readiness);
+    private final AdmissionControl admission = Gates.open(readiness);
 
     private HttpDoor(Function<HttpDoor, HttpRoutes> routes) throws Exception {
         barrier.complete(log.views().current());
@@ -113,7 +114,8 @@ public final class HttpDoor implements AutoCloseable {
                 StateAgreement.NONE,
                 1,
                 2,
-                TlsStatus.OFF);
+                TlsStatus.OFF,
+                false);
     }
 
     public int port() {

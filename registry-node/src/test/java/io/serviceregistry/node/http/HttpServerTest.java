@@ -243,6 +243,7 @@ class HttpServerTest {
                 new StateAgreement(0, 0, List.of(), Optional.empty()),
                 1,
                 1,
-                TlsStatus.OFF);
+                TlsStatus.OFF,
+                false);
     }
 }

@@ -388,6 +388,7 @@ class ProposerTest {
                 lanes,
                 List.of(duty),
                 WriteConfig.of(TICK, LaneLimits.DEFAULT, settings),
+                () -> 0,
                 Runnable::run,
                 (write, failure) -> failed.add(write));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.serviceregistry.node.core.access.Rights;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.Status;
@@ -129,6 +130,6 @@ class EncodedInstancesTest {
     }
 
     private static ReadView view(LoggedRegistry registry) {
-        return new ReadView(new CatalogView(registry.image()), OptionalLong.empty());
+        return new ReadView(new CatalogView(registry.image()), OptionalLong.empty(), Rights.NONE);
     }
 }

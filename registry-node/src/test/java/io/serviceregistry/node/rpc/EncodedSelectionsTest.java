@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.serviceregistry.node.core.access.Rights;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.Status;
@@ -185,6 +186,6 @@ class EncodedSelectionsTest {
     }
 
     private static ReadView view(LoggedRegistry registry) {
-        return new ReadView(new CatalogView(registry.image()), OptionalLong.empty());
+        return new ReadView(new CatalogView(registry.image()), OptionalLong.empty(), Rights.NONE);
     }
 }

@@ -15,7 +15,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.FrozenReader;
-import io.serviceregistry.node.service.AdmissionControl;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
@@ -45,7 +45,7 @@ class FrozenCallersTest {
             TestedDoor.loopback("cluster.members[0].grpc", 0),
             List.of(answers),
             TestedDoor.LIMITS,
-            new AdmissionControl(new ManualReadiness()),
+            Gates.open(new ManualReadiness()),
             room,
             Runnable::run);
 

@@ -2,116 +2,165 @@ package io.serviceregistry.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import io.serviceregistry.node.door.SchemaCalls;
-import io.serviceregistry.node.rpc.TestedDoor.Asked;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.service.Action;
-import io.serviceregistry.proto.v1.Admin;
-import io.serviceregistry.proto.v1.Discovery;
-import io.serviceregistry.proto.v1.Registration;
-import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.node.testkit.Right;
+import io.serviceregistry.node.testkit.Right.Verdict;
+import io.serviceregistry.proto.v1.KeepAliveResponse;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every method of the public schema, and with it every route that is made of one, asks the gate who may do that. */
+/** Every gRPC method, with the right that it needs and the action that it asks the gate for. One that is not here fails the build. */
 class GateTest {
-    private static final Map<String, List<Action>> ACTIONS = Map.ofEntries(
-            Map.entry("Register", List.of(Action.REGISTER)),
-            Map.entry("Renew", List.of(Action.REGISTER)),
-            Map.entry("KeepAlive", List.of(Action.REGISTER)),
-            Map.entry("Update", List.of(Action.REGISTER)),
-            Map.entry("Deregister", List.of(Action.REGISTER)),
-            Map.entry("Discover", List.of(Action.READ)),
-            Map.entry("GetInstance", List.of(Action.READ)),
-            Map.entry("ListServices", List.of(Action.READ)),
-            Map.entry("ListNamespaces", List.of(Action.READ)),
-            Map.entry("ListChanges", List.of(Action.READ)),
-            Map.entry("Watch", List.of(Action.WATCH)),
-            Map.entry("Status", List.of(Action.LOOK)),
-            Map.entry("ListMembers", List.of(Action.LOOK)),
-            Map.entry("ListClusterEvents", List.of(Action.LOOK)),
-            Map.entry("TransferLeadership", List.of(Action.MANAGE)),
-            Map.entry("AddMember", List.of(Action.MANAGE)),
-            Map.entry("RemoveMember", List.of(Action.MANAGE)),
-            Map.entry("SetOverride", List.of(Action.OVERRULE, Action.READ)), // it says how many it is about
-            Map.entry("ClearOverride", List.of(Action.OVERRULE)),
-            Map.entry("ListOverrides", List.of(Action.READ)),
-            Map.entry("ReleaseHold", List.of(Action.OVERRULE)),
-            Map.entry("Backup", List.of(Action.BACK_UP)));
+    private static final List<Row> TABLE = List.of(
+            new Row("Register", Right.REGISTER, Action.REGISTER),
+            new Row("Update", Right.REGISTER, Action.REGISTER),
+            new Row("Deregister", Right.REGISTER, Action.REGISTER),
+            new Row("Renew", Right.REGISTER, Action.RENEW),
+            new Row("KeepAlive", Right.REGISTER, Action.RENEW),
+            new Row("Discover", Right.DISCOVER, Action.READ),
+            new Row("GetInstance", Right.DISCOVER, Action.READ),
+            new Row("ListServices", Right.DISCOVER, Action.READ),
+            new Row("ListNamespaces", Right.DISCOVER, Action.READ),
+            new Row("ListChanges", Right.DISCOVER, Action.READ),
+            new Row("Watch", Right.DISCOVER, Action.WATCH),
+            new Row("Status", Right.ANY_GRANT, Action.LOOK),
+            new Row("ListMembers", Right.ANY_GRANT, Action.LOOK),
+            new Row("ListClusterEvents", Right.ANY_GRANT, Action.LOOK),
+            new Row("TransferLeadership", Right.OPERATE, Action.MANAGE),
+            new Row("AddMember", Right.OPERATE, Action.MANAGE),
+            new Row("RemoveMember", Right.OPERATE, Action.MANAGE),
+            new Row("SetOverride", Right.OPERATE, Action.OVERRULE),
+            new Row("ClearOverride", Right.OPERATE, Action.OVERRULE),
+            new Row("ReleaseHold", Right.OPERATE, Action.OVERRULE),
+            new Row("ListOverrides", Right.OPERATE, Action.READ),
+            new Row("ListHistory", Right.OPERATE, Action.READ),
+            new Row("Backup", Right.ADMIN, Action.BACK_UP),
+            new Row("WhoAmI", Right.NOTHING, Action.LOOK),
+            new Row("SetGrant", Right.ADMIN, Action.GRANT),
+            new Row("RevokeGrant", Right.ADMIN, Action.GRANT),
+            new Row("SetAccessMode", Right.ADMIN, Action.GRANT),
+            new Row("ListGrants", Right.ADMIN, Action.READ),
+            new Row("ListMissingRights", Right.ADMIN, Action.READ));
 
-    private TestedDoor door;
+    private static TestedDoor door;
 
-    @BeforeEach
-    void open() throws Exception {
+    record Row(String method, Right right, Action action) {}
+
+    @BeforeAll
+    static void open() throws Exception {
         door = TestedDoor.open();
+        door.operate(new SetClosed(true));
+        Right.grants().forEach(door::operate);
     }
 
-    @AfterEach
-    void close() throws Exception {
+    @AfterAll
+    static void close() throws Exception {
         door.close();
     }
 
+    static List<Row> table() {
+        return TABLE;
+    }
+
     @Test
-    void everyMethodAsksForWhatItsCallerWants() throws Exception {
-        DirectCalls calls = new DirectCalls(door.services, 1 << 20);
-        Map<String, List<Action>> asked = new TreeMap<>();
-        for (MethodDescriptor method : methods()) {
-            Message.Builder request = calls.request(method);
-            TextFormat.merge(good(method), request);
+    void everyMethodIsInTheTable() {
+        assertThat(methods().map(MethodDescriptor::getBareMethodName))
+                .containsExactlyInAnyOrderElementsOf(
+                        TABLE.stream().map(Row::method).toList());
+    }
+
+    @ParameterizedTest
+    @MethodSource("table")
+    void itIsDoneForWhoHasItsRightAndForNobodyElse(Row row) throws Exception {
+        var method = methods()
+                .filter(each -> row.method().equals(each.getBareMethodName()))
+                .findAny()
+                .orElseThrow();
+        for (Map.Entry<String, Verdict> caller : row.right().verdicts().entrySet()) {
+            int before = effects();
             door.asked.clear();
-            calls.open("10.0.0.9", method, request.build(), new Deaf());
-            assertThat(door.asked)
-                    .as(method.getName())
-                    .allMatch(each -> each.caller().address().equals("10.0.0.9"));
-            asked.put(method.getName(), door.asked.stream().map(Asked::action).toList());
+
+            assertThat(call(method, caller.getKey())).as(caller.getKey()).isEqualTo(caller.getValue());
+
+            assertThat(door.asked.element().action()).isEqualTo(row.action());
+            assertThat(door.asked.element().caller().address()).isEqualTo("127.0.0.1");
+            if (caller.getValue() != Verdict.LET_IN) {
+                assertThat(effects()).isEqualTo(before);
+            }
         }
-        assertThat(asked).isEqualTo(new TreeMap<>(ACTIONS));
     }
 
-    @Test
-    void aCallerByGrpcIsKnownByHisAddress() {
-        var unused = door.admin().status(StatusRequest.getDefaultInstance());
-
-        assertThat(door.asked.element().caller().address()).isEqualTo("127.0.0.1");
+    private static int effects() {
+        return door.log.submitted().size()
+                + door.control.added.size()
+                + door.control.removed.size()
+                + door.control.transfers.size();
     }
 
-    private static List<MethodDescriptor> methods() {
-        return Stream.of(Registration.getDescriptor(), Discovery.getDescriptor(), Admin.getDescriptor())
-                .map(FileDescriptor::getServices)
-                .flatMap(List::stream)
-                .flatMap(service -> service.getMethods().stream())
-                .toList();
+    private static Stream<MethodDescriptor<?, ?>> methods() {
+        return door.services.stream()
+                .flatMap(service -> service.bindService().getServiceDescriptor().getMethods().stream());
     }
 
-    private static String good(MethodDescriptor method) {
-        String request = method.getInputType().getName();
-        return request.equals("RenewRequest") || request.equals("KeepAliveRequest")
+    /** By the first thing that comes back. */
+    private static <Q, A> Verdict call(MethodDescriptor<Q, A> method, String token) throws Exception {
+        CompletableFuture<String> reason = new CompletableFuture<>();
+        ClientCall<Q, A> call = door.channel(token).newCall(method, CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(A answer) {
+                        reason.complete(
+                                answer instanceof KeepAliveResponse renewed && !renewed.hasHeader()
+                                        ? Failures.name(renewed.getError())
+                                        : "OK");
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        reason.complete(status.getCode().name());
+                    }
+                },
+                new Metadata());
+        call.request(1);
+        call.sendMessage(good(method));
+        call.halfClose();
+        String said = reason.get(1, TimeUnit.MINUTES);
+        call.cancel("enough", null);
+        return switch (said) {
+            case "UNAUTHENTICATED" -> Verdict.UNAUTHENTICATED;
+            case "PERMISSION_DENIED" -> Verdict.DENIED;
+            case "OK", "NOT_FOUND", "FAILED_PRECONDITION" -> Verdict.LET_IN;
+            default -> throw new AssertionError(said);
+        };
+    }
+
+    private static <Q> Q good(MethodDescriptor<Q, ?> method) throws Exception {
+        Message.Builder request = ((Message) method.parseRequest(InputStream.nullInputStream())).toBuilder();
+        String name = request.getDescriptorForType().getName();
+        String text = name.equals("RenewRequest") || name.equals("KeepAliveRequest")
                 ? "lease_ids: 1"
-                : Objects.requireNonNull(WrongRequests.GOOD.get(request), request)
-                        .replace("client_id: 'c'", "client_id: '" + request + "'"); // none is to repeat another
-    }
-
-    /** Takes every answer for as good as any other. */
-    private static final class Deaf implements SchemaCalls.Reader {
-        @Override
-        public boolean isReady() {
-            return true;
-        }
-
-        @Override
-        public void next(Message message) {}
-
-        @Override
-        public void end(@Nullable Throwable cause) {}
+                : Objects.requireNonNull(WrongRequests.GOOD.get(name), name);
+        TextFormat.merge(text.replace("client_id: 'c'", "client_id: '" + name + "'"), request); // none repeats another
+        return method.parseRequest(request.build().toByteString().newInput());
     }
 }

@@ -17,6 +17,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.rpc.WrongRequests.Row;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
@@ -42,7 +43,8 @@ class InvalidFieldsTest {
     private static final List<ServiceDescriptor> SERVICES = List.of(
             RegistrationServiceGrpc.getServiceDescriptor(),
             DiscoveryServiceGrpc.getServiceDescriptor(),
-            AdminServiceGrpc.getServiceDescriptor());
+            AdminServiceGrpc.getServiceDescriptor(),
+            AccessServiceGrpc.getServiceDescriptor());
     private static final Map<String, MethodDescriptor<Message, Message>> METHODS = methods();
     private static final Set<String> WRITES = Set.of(
             "RegisterRequest",
@@ -55,7 +57,10 @@ class InvalidFieldsTest {
             "RemoveMemberRequest",
             "SetOverrideRequest",
             "ClearOverrideRequest",
-            "ReleaseHoldRequest");
+            "ReleaseHoldRequest",
+            "SetGrantRequest",
+            "RevokeGrantRequest",
+            "SetAccessModeRequest");
 
     private static TestedDoor door;
 
@@ -149,8 +154,13 @@ class InvalidFieldsTest {
             Status.Code code = thrown == null
                     ? Status.Code.OK
                     : Status.fromThrowable(thrown).getCode();
-            // The instance may be missing, and the service not held.
-            assertThat(code).isIn(Status.Code.OK, Status.Code.NOT_FOUND, Status.Code.FAILED_PRECONDITION);
+            // The instance may be missing, the service not held, and the caller no operator.
+            assertThat(code)
+                    .isIn(
+                            Status.Code.OK,
+                            Status.Code.NOT_FOUND,
+                            Status.Code.FAILED_PRECONDITION,
+                            Status.Code.UNAUTHENTICATED);
         }
     }
 

@@ -14,6 +14,7 @@ import io.serviceregistry.node.service.RecordingWrites;
 import io.serviceregistry.node.service.Registrations;
 import io.serviceregistry.node.service.RequestIdentity;
 import io.serviceregistry.node.service.Submissions;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
@@ -32,7 +33,7 @@ class KeepAliveStreamTest {
 
     private final List<CompletableFuture<Result>> renewals = new ArrayList<>();
     private final RecordingCall<KeepAliveResponse> caller = new RecordingCall<>();
-    private final AdmissionControl admission = new AdmissionControl(new ManualReadiness());
+    private final AdmissionControl admission = Gates.open(new ManualReadiness());
     private final KeepAliveStreams streams = new KeepAliveStreams();
     private final StreamObserver<KeepAliveRequest> stream = open();
 

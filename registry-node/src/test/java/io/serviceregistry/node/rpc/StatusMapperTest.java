@@ -6,6 +6,7 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.serviceregistry.node.core.access.Rights;
 import io.serviceregistry.node.core.command.EntryHeader;
 import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.Rejection;
@@ -165,7 +166,7 @@ class StatusMapperTest {
     void anAbsentInstanceIsAnAnswerOfSomeState() {
         RegistryState state = new RegistryState(StateImage.empty());
         state.beginEntry(new EntryHeader(1, 41, 1, 0));
-        ReadView from = new ReadView(new CatalogView(state.image()), OptionalLong.of(7));
+        ReadView from = new ReadView(new CatalogView(state.image()), OptionalLong.of(7), Rights.NONE);
         InstanceKey key = InstanceKey.of("default", "payments", "i-1");
         assertThat(Errors.info(StatusMapper.toStatus(new InstanceNotFoundException(key, from), Kind.READ))
                         .getMetadataMap())

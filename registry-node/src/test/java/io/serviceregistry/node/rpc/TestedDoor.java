@@ -1,14 +1,21 @@
 package io.serviceregistry.node.rpc;
 
 import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.node.auth.Auth;
 import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.config.BudgetConfig;
 import io.serviceregistry.node.config.ClusterConfig;
 import io.serviceregistry.node.config.LimitsConfig;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeAddresses;
 import io.serviceregistry.node.config.Port;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.Listener;
@@ -18,6 +25,7 @@ import io.serviceregistry.node.peer.PeerServer;
 import io.serviceregistry.node.peer.ReadIndexes;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.service.Action;
 import io.serviceregistry.node.service.Administration;
 import io.serviceregistry.node.service.AdmissionControl;
@@ -26,6 +34,7 @@ import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.node.service.ClusterDiary;
 import io.serviceregistry.node.service.Discovery;
 import io.serviceregistry.node.service.FixedConsensus;
+import io.serviceregistry.node.service.Granting;
 import io.serviceregistry.node.service.NamespaceList;
 import io.serviceregistry.node.service.NodeStatus;
 import io.serviceregistry.node.service.OverrideList;
@@ -34,10 +43,13 @@ import io.serviceregistry.node.service.ReadConsistency;
 import io.serviceregistry.node.service.RecordingWrites;
 import io.serviceregistry.node.service.Registrations;
 import io.serviceregistry.node.service.RequestIdentity;
+import io.serviceregistry.node.service.ServiceHistory;
 import io.serviceregistry.node.service.StateAgreement;
 import io.serviceregistry.node.service.StatePoint;
 import io.serviceregistry.node.service.Submissions;
+import io.serviceregistry.node.service.UseCases;
 import io.serviceregistry.node.service.Watches;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.testkit.Plaintext;
@@ -87,11 +99,12 @@ public final class TestedDoor implements AutoCloseable {
     public final ManualReadiness readiness = new ManualReadiness();
     public volatile OptionalLong ageMillis = OptionalLong.of(250);
     volatile Duration lastReadBudget = Duration.ZERO;
+    /** What the node hears of only when it asks the leader. */
+    volatile Runnable beforeBarrier = () -> {};
     /** Who asked the gate for what, in which order. */
     public final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
 
-    public final AdmissionControl admission =
-            new AdmissionControl(readiness, (caller, action) -> asked.add(new Asked(caller, action)));
+    public final AdmissionControl admission;
     public final ManualClock clock = new ManualClock();
     public final AnswerRoom answers = new AnswerRoom(ANSWER_BYTES, clock);
     public final WatchHub hub = new WatchHub(
@@ -115,7 +128,11 @@ public final class TestedDoor implements AutoCloseable {
     /** A caller at the gate. */
     public record Asked(Caller caller, Action action) {}
 
-    private TestedDoor(LimitsConfig limits, ForwardedWrites forwarded, ReadIndexes readIndexes) throws Exception {
+    private TestedDoor(BudgetConfig budgets, LimitsConfig limits, ForwardedWrites forwarded, ReadIndexes readIndexes)
+            throws Exception {
+        Auth auth = Gates.auth(Gates.OPEN, budgets, clock);
+        admission = new AdmissionControl(
+                readiness, auth, log.views(), this::await, (caller, action) -> asked.add(new Asked(caller, action)));
         barrier.complete(log.views().current());
         log.tell(changes -> hub.changed(List.of(changes)), hub::restored);
         Submissions submissions = new Submissions(
@@ -131,23 +148,18 @@ public final class TestedDoor implements AutoCloseable {
                 submissions,
                 admission,
                 timer);
-        services = List.of(
-                new RegistrationGrpcService(
-                        new Registrations(submissions, log, admission), admission, CLUSTER, consensus),
-                new DiscoveryGrpcService(
-                        new Discovery("local", reads, admission),
-                        new NamespaceList("local", reads, admission),
-                        new PastChanges("local", reads, admission, hub.history()),
-                        new Watches("local", reads, admission, hub),
-                        CLUSTER,
-                        consensus),
-                new AdminGrpcService(
-                        administration,
-                        new OverrideList("local", reads, admission),
-                        new Backups("1.2.3", reads, admission, new ManualClock()),
-                        backupThreads,
-                        CLUSTER,
-                        consensus));
+        UseCases useCases = new UseCases(
+                new Registrations(submissions, log, admission),
+                new Discovery("local", reads, admission),
+                new Watches("local", reads, admission, hub),
+                administration,
+                new OverrideList("local", reads, admission),
+                new Backups("1.2.3", reads, admission, new ManualClock()),
+                new NamespaceList("local", reads, admission),
+                new PastChanges("local", reads, admission, hub.history()),
+                new Granting("local", auth, reads, submissions, admission),
+                new ServiceHistory("local", reads, admission));
+        services = PublicApi.of(useCases, admission, CLUSTER, consensus, backupThreads);
         server = new GrpcServer(
                 loopback("cluster.members[0].grpc", 0), services, limits, admission, answers, Runnable::run);
         peers = new PeerServer(
@@ -167,13 +179,19 @@ public final class TestedDoor implements AutoCloseable {
     }
 
     public static TestedDoor open() throws Exception {
-        return open(
+        return open(Gates.NO_BUDGETS);
+    }
+
+    static TestedDoor open(BudgetConfig budgets) throws Exception {
+        return new TestedDoor(
+                budgets,
+                LIMITS,
                 command -> CompletableFuture.failedFuture(new IllegalStateException("nothing is forwarded here")),
                 (caller, term) -> CompletableFuture.failedFuture(new IllegalStateException("nobody reads here")));
     }
 
     public static TestedDoor open(ForwardedWrites forwarded, ReadIndexes readIndexes) throws Exception {
-        return new TestedDoor(LIMITS, forwarded, readIndexes);
+        return new TestedDoor(Gates.NO_BUDGETS, LIMITS, forwarded, readIndexes);
     }
 
     public static Listener loopback(String key, int port) {
@@ -203,6 +221,18 @@ public final class TestedDoor implements AutoCloseable {
         return AdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
     }
 
+    /** An operator has these applied, at the level of rights. */
+    void operate(Command... commands) {
+        Stream.concat(Stream.of(new RaiseFeatureLevel(1, FeatureLevel.RIGHTS)), Stream.of(commands))
+                .forEach(command -> log.submit(Lane.LEAVE, Gates.byOperator(command), Duration.ZERO)
+                        .join());
+    }
+
+    /** Its channel for a caller with this token. */
+    Channel channel(String token) {
+        return ClientInterceptors.intercept(channel, Gates.showing(token));
+    }
+
     public Address peerAddress() {
         return address(InetAddress.getLoopbackAddress().getHostAddress(), peers.port());
     }
@@ -229,12 +259,14 @@ public final class TestedDoor implements AutoCloseable {
                 StateAgreement.NONE,
                 1,
                 2,
-                TlsStatus.OFF);
+                TlsStatus.OFF,
+                false);
     }
 
     /** A barrier that has confirmed this moment's view, unless a test set another. */
     private CompletableFuture<CatalogView> await(Duration budget) {
         lastReadBudget = budget;
+        beforeBarrier.run();
         return barrier.thenApply(first -> log.views().current());
     }
 

@@ -2,6 +2,7 @@ package io.serviceregistry.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Channel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -27,17 +28,21 @@ final class WatchingCaller implements ClientResponseObserver<WatchRequest, Watch
 
     /** Watches, and takes whatever comes. */
     static WatchingCaller watch(TestedDoor door, WatchRequest request) {
-        return begin(door, request, true);
+        return watch(door, "", request);
+    }
+
+    static WatchingCaller watch(TestedDoor door, String token, WatchRequest request) {
+        return begin(door.channel(token), request, true);
     }
 
     /** Watches, and takes nothing. */
     static WatchingCaller watchWithoutReading(TestedDoor door, WatchRequest request) {
-        return begin(door, request, false);
+        return begin(door.channel, request, false);
     }
 
-    private static WatchingCaller begin(TestedDoor door, WatchRequest request, boolean reads) {
+    private static WatchingCaller begin(Channel channel, WatchRequest request, boolean reads) {
         WatchingCaller caller = new WatchingCaller(reads);
-        DiscoveryServiceGrpc.newStub(door.channel).watch(request, caller);
+        DiscoveryServiceGrpc.newStub(channel).watch(request, caller);
         return caller;
     }
 

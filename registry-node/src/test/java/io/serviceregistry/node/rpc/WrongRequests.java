@@ -66,6 +66,13 @@ final class WrongRequests {
                     "request_id { client_id: 'c' sequence: 1 } status: EFFECTIVE_STATUS_DOWN " + key()),
             Map.entry("ClearOverrideRequest", "request_id { client_id: 'c' sequence: 1 } " + key()),
             Map.entry("ListOverridesRequest", ""),
+            Map.entry("WhoAmIRequest", ""),
+            Map.entry("SetGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
+            Map.entry("RevokeGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
+            Map.entry("ListGrantsRequest", ""),
+            Map.entry("SetAccessModeRequest", "request_id { client_id: 'c' sequence: 1 } mode: ACCESS_MODE_CLOSED"),
+            Map.entry("ListMissingRightsRequest", ""),
+            Map.entry("ListHistoryRequest", "service: 'payments'"),
             Map.entry("ReleaseHoldRequest", "request_id { client_id: 'c' sequence: 1 } service: 'payments'"));
 
     static final List<Row> ROWS = """
@@ -192,6 +199,37 @@ final class WrongRequests {
             ListOverridesRequest | page_token | page_token: 'payments' | page token
             ReleaseHoldRequest | namespace | namespace: 'a b' | namespace
             ReleaseHoldRequest | service | !service | service
+            SetGrantRequest | who | who: '' | who
+            SetGrantRequest | who | who: 'ana' | who
+            SetGrantRequest | who | who: 'operator:ana' | who
+            SetGrantRequest | who | who: 'token:*' | who
+            SetGrantRequest | who | who: 'token:a b' | who
+            SetGrantRequest | who | who: 'jwt:' | who
+            SetGrantRequest | who | who: 'jwt:a*' | who
+            SetGrantRequest | who | who: 'spiffe://prod/c*' | who
+            SetGrantRequest | who | who: 'spiffe://*/a' | who
+            SetGrantRequest | who | who: 'jwt:@252@' | who
+            SetGrantRequest | who | who: 'jwt:reg_ana_@64@' | who
+            SetGrantRequest | rules | *65(rules { verbs: VERB_DISCOVER service: 'a' })* | rules
+            SetGrantRequest | rules.verbs | rules { service: 'a' } | rules[0].verbs
+            SetGrantRequest | rules.verbs | rules { verbs: 9 service: 'a' } | rules[0].verbs
+            SetGrantRequest | rules.verbs | rules { verbs: VERB_ADMIN service: 'a' } | rules[0].verbs
+            SetGrantRequest | rules.namespace | rules { verbs: VERB_DISCOVER namespace: 'a*b' service: 'a' } | rules[0].namespace
+            SetGrantRequest | rules.service | rules { verbs: VERB_DISCOVER } | rules[0].service
+            SetGrantRequest | note | note: '@256@' | note
+            SetGrantRequest | note | note: 'is reg_ana_@64@' | note
+            SetGrantRequest | expires_after_millis | expires_after_millis: 18446744073709551615 | expires_after_millis
+            SetGrantRequest | token_hash | token_hash: '@64@' | token_hash
+            SetGrantRequest | token_hash | who: 'token:a' token_hash: '@63@' | token_hash
+            RevokeGrantRequest | who | who: 'ana' | who
+            ListGrantsRequest | page_size | page_size: 101 | page_size
+            ListGrantsRequest | page_token | page_token: 'x' | page token
+            SetAccessModeRequest | mode | !mode | mode
+            ListHistoryRequest | namespace | namespace: 'a b' | namespace
+            ListHistoryRequest | service | service: '*' | service
+            ListHistoryRequest | instance_id | instance_id: 'a b' | instance_id
+            ListHistoryRequest | page_size | page_size: 1001 | page_size
+            ListHistoryRequest | page_token | page_token: 'x' | page token
             """.lines().map(WrongRequests::row).toList();
 
     /** The rows of every message that has a request id. */

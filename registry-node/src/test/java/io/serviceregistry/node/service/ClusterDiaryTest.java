@@ -152,6 +152,7 @@ class ClusterDiaryTest {
                 StateAgreement.NONE,
                 1,
                 1,
-                TlsStatus.OFF);
+                TlsStatus.OFF,
+                false);
     }
 }

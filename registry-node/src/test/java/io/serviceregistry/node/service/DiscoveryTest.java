@@ -14,6 +14,7 @@ import io.serviceregistry.node.service.Discovery.ServicesAnswer;
 import io.serviceregistry.node.service.ServiceQuery.Part;
 import io.serviceregistry.node.service.ServiceQuery.PreferredZone;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class DiscoveryTest {
-    private static final Caller CALLER = new Caller("10.0.0.9", Duration.ofSeconds(1));
+    private static final Caller CALLER = Gates.anonymous(Duration.ofSeconds(1));
     private static final long TTL_MILLIS = Fixtures.TTL_MILLIS;
 
     private final RecordingWrites log = new RecordingWrites();
@@ -42,7 +43,7 @@ class DiscoveryTest {
                     log.views(),
                     OptionalLong::empty,
                     timer),
-            new AdmissionControl(readiness));
+            Gates.open(readiness));
 
     @AfterEach
     void stop() {
@@ -245,7 +246,7 @@ class DiscoveryTest {
         Discovery waiting = new Discovery(
                 "local",
                 new ReadConsistency(budget -> barrier, log.views(), OptionalLong::empty, timer),
-                new AdmissionControl(readiness));
+                Gates.open(readiness));
         CompletableFuture<ServiceAnswer> answer =
                 waiting.discover(CALLER, query("payments", Filter.ALL, "", ReadOptions.LINEARIZABLE));
 

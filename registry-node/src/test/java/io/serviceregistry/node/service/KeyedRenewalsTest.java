@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.Views;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -21,13 +22,13 @@ import org.junit.jupiter.api.Test;
 
 /** A node whose own view stays behind the log until a test moves it; a read barrier always shows the end of the log. */
 class KeyedRenewalsTest {
-    private static final Caller CALLER = new Caller("10.0.0.9", Duration.ofSeconds(2));
+    private static final Caller CALLER = Gates.anonymous(Duration.ofSeconds(2));
     private static final String INSTANCE = "payments/i-1";
 
     private final RecordingWrites log = new RecordingWrites();
     private final Views own = new Views(log.views().current(), Runnable::run);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final AdmissionControl admission = new AdmissionControl(new ManualReadiness());
+    private final AdmissionControl admission = Gates.open(new ManualReadiness());
     private Supplier<CompletableFuture<CatalogView>> barrier =
             () -> CompletableFuture.completedFuture(log.views().current());
     private final KeyedRenewals renewals = new KeyedRenewals(

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.service.NamespaceList.Page;
 import io.serviceregistry.node.service.NamespaceList.Summary;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ class NamespaceListTest {
                     log.views(),
                     OptionalLong::empty,
                     timer),
-            new AdmissionControl(new ManualReadiness()));
+            Gates.open(new ManualReadiness()));
 
     @AfterEach
     void stop() {
@@ -66,7 +67,7 @@ class NamespaceListTest {
     }
 
     private Page page(int size, String token) {
-        return list.page(new Caller("10.0.0.9", Duration.ofSeconds(5)), size, token, ReadOptions.LINEARIZABLE)
+        return list.page(Gates.anonymous(Duration.ofSeconds(5)), size, token, ReadOptions.LINEARIZABLE)
                 .join();
     }
 

@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.model.ZoneKey;
 import io.serviceregistry.node.service.OverrideList.Page;
 import io.serviceregistry.node.service.ReadOptions.Level;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ class OverrideListTest {
                     log.views(),
                     OptionalLong::empty,
                     timer),
-            new AdmissionControl(new ManualReadiness()));
+            Gates.open(new ManualReadiness()));
 
     OverrideListTest() {
         log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), 2)));
@@ -98,7 +99,7 @@ class OverrideListTest {
 
     private Page page(String namespace, int size, String token) {
         return list.page(
-                        new Caller("10.0.0.9", Duration.ofSeconds(5)),
+                        Gates.anonymous(Duration.ofSeconds(5)),
                         namespace,
                         size,
                         token,

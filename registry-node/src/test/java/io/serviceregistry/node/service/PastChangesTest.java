@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.service.PastChanges.Page;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
@@ -38,7 +39,7 @@ class PastChangesTest {
                     log.views(),
                     OptionalLong::empty,
                     timer),
-            new AdmissionControl(new ManualReadiness()),
+            Gates.open(new ManualReadiness()),
             hub.history());
 
     PastChangesTest() {
@@ -121,7 +122,8 @@ class PastChangesTest {
     }
 
     private Page page(ChangesQuery query, int size, String token) {
-        return past.page(new Caller("10.0.0.9", Duration.ofSeconds(5)), query, size, token);
+        return past.page(Gates.anonymous(Duration.ofSeconds(5)), query, size, token)
+                .join();
     }
 
     private static List<String> told(Page page) {

@@ -12,6 +12,7 @@ import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.service.Registrations.Registered;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
 import java.util.List;
@@ -23,10 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RegistrationsTest {
-    private static final Caller CALLER = new Caller("10.0.0.9", Duration.ofSeconds(2));
+    private static final Caller CALLER = Gates.anonymous(Duration.ofSeconds(2));
 
     private final RecordingWrites log = new RecordingWrites();
-    private final AdmissionControl admission = new AdmissionControl(new ManualReadiness());
+    private final AdmissionControl admission = Gates.open(new ManualReadiness());
     private final Registrations registrations = new Registrations(
             new Submissions(
                     log, log.views(), new RequestIdentity("n1", new SplittableRandom(1), log.views()), admission),

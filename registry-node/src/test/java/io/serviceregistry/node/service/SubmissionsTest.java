@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,11 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class SubmissionsTest {
-    private static final Caller CALLER = new Caller("10.0.0.9", Duration.ofSeconds(2));
+    private static final Caller CALLER = Gates.anonymous(Duration.ofSeconds(2));
 
     private final RecordingWrites log = new RecordingWrites();
     private final ManualReadiness readiness = new ManualReadiness();
-    private final AdmissionControl admission = new AdmissionControl(readiness);
+    private final AdmissionControl admission = Gates.open(readiness);
     private final RequestIdentity identity = new RequestIdentity("n1", new SplittableRandom(1), log.views());
     private final Submissions submissions = new Submissions(log, log.views(), identity, admission);
 

@@ -22,6 +22,8 @@ final class SimImages {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 image.agreement(),
+                image.access(),
+                image.history(),
                 image.digest());
     }
 
@@ -95,6 +97,8 @@ final class SimImages {
                 image.clients(),
                 image.requests(),
                 image.agreement(),
+                image.access(),
+                image.history(),
                 image.digest());
     }
 }

@@ -90,7 +90,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         ReplicaThreads threads =
                 new ReplicaThreads(new ManualScheduler(this), completions, Runnable::run, Runnable::run);
         ReplicaSettings settings = new ReplicaSettings(
-                id, FeatureLevel.NEWEST, COMPARE_EVERY, WATCHES, cluster.writeConfig(), READ_ATTEMPT);
+                id, FeatureLevel.NEWEST, COMPARE_EVERY, WATCHES, cluster.writeConfig(), READ_ATTEMPT, false);
         ReplicaState state =
                 new ReplicaState(settings, threads, found -> cluster.witness().judged(this, found));
         made = state;
@@ -103,7 +103,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         state.applier().restore(memory);
         var unused = state.watches()
                 .watch(
-                        new WatchStart(views().current(), Optional.empty()),
+                        new WatchStart(views().current(), Optional.empty(), newest -> Optional.empty()),
                         new WatchFilter("default", new TreeSet<>(), instance -> true),
                         new SimWatcher(this));
         raft.start(image.logIndex());

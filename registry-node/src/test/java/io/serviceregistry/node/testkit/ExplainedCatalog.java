@@ -24,7 +24,9 @@ public final class ExplainedCatalog {
             assertThat(changes.revision()).as("one revision per change set").isEqualTo(revision + 1);
             assertThat(changes.timeMillis()).isEqualTo(after.timeMillis());
             assertThat(applied.result().position().revision()).isEqualTo(changes.revision());
-            assertThat(changes.changes()).isNotEmpty();
+            if (after.access().revision() != changes.revision()) {
+                assertThat(changes.changes()).isNotEmpty();
+            }
             assertThat(changes.changes().stream().map(Change::key)).isSorted().doesNotHaveDuplicates();
             revision = changes.revision();
             changes.changes().forEach(this::follow);

@@ -105,7 +105,8 @@ class WatchHubTest {
     void anOutletThatFailsAtAnyStepEndsItsOwnWatchAlone() {
         for (int step = 1; step <= FailingOutlet.STEPS; step++) {
             FailingOutlet failing = new FailingOutlet(step);
-            var unused = hub.watch(new WatchStart(view(), Optional.empty()), PAYMENTS, failing);
+            var unused =
+                    hub.watch(new WatchStart(view(), Optional.empty(), newest -> Optional.empty()), PAYMENTS, failing);
             watch();
             change("payments/i-" + (step + 1));
             hub.endAll(new IllegalStateException("the node stops"));
@@ -130,7 +131,7 @@ class WatchHubTest {
     }
 
     private void watch() {
-        var unused = hub.watch(new WatchStart(view(), Optional.empty()), PAYMENTS, outlet);
+        var unused = hub.watch(new WatchStart(view(), Optional.empty(), newest -> Optional.empty()), PAYMENTS, outlet);
     }
 
     private void tick(int times) {

@@ -116,7 +116,8 @@ final class WatchRun {
 
     private void start(CheckedReader reader, Optional<WatchStart.Resume> resume) {
         if (hub.open() < MAX_READERS) {
-            WatchStart start = new WatchStart(history.newest(), resume.map(from -> bug.resumed(from, history)));
+            WatchStart start = new WatchStart(
+                    history.newest(), resume.map(from -> bug.resumed(from, history)), newest -> Optional.empty());
             Subscription subscription = hub.watch(start, reader.filter(), bug.outlet(reader, history));
             watches.add(new Watch(subscription, reader));
         }

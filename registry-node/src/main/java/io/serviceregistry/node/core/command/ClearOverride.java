@@ -1,5 +1,8 @@
 package io.serviceregistry.node.core.command;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Scope;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.OverrideScope;
@@ -11,6 +14,11 @@ public record ClearOverride(OverrideScope scope) implements Command {
     @Override
     public int requiredLevel() {
         return scope.isWide() ? FeatureLevel.WIDE_OVERRIDES : FeatureLevel.FIRST;
+    }
+
+    @Override
+    public Need need() {
+        return Need.of(Verb.OPERATE, Scope.of(scope));
     }
 
     @Override

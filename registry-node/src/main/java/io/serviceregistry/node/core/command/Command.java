@@ -1,7 +1,9 @@
 package io.serviceregistry.node.core.command;
 
+import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One decision in the log. Commands add themselves to a fingerprint, by which a repeated request is told from a
@@ -21,10 +23,18 @@ public sealed interface Command extends Fingerprint.Part
                 EndDue,
                 Barrier,
                 CompareStates,
-                RaiseFeatureLevel {
+                RaiseFeatureLevel,
+                SetGrant,
+                RevokeGrant,
+                SetClosed {
     /** The feature level since which it may be in the log: in a state below it is refused, for a member may not understand it. */
     default int requiredLevel() {
         return FeatureLevel.FIRST;
+    }
+
+    /** The right that its caller needs; null for a command that the nodes alone make. */
+    default @Nullable Need need() {
+        return null;
     }
 
     /** Calls the visitor's method for this command. */
@@ -59,5 +69,11 @@ public sealed interface Command extends Fingerprint.Part
         R compareStates(CompareStates command);
 
         R raiseFeatureLevel(RaiseFeatureLevel command);
+
+        R setGrant(SetGrant command);
+
+        R revokeGrant(RevokeGrant command);
+
+        R setClosed(SetClosed command);
     }
 }

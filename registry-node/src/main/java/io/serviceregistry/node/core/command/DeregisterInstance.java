@@ -1,5 +1,7 @@
 package io.serviceregistry.node.core.command;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.InstanceKey;
 
@@ -9,6 +11,11 @@ import io.serviceregistry.node.core.model.InstanceKey;
  * @param leaseId the lease that must hold it; {@link UpdateInstance#ANY} accepts every one
  */
 public record DeregisterInstance(InstanceKey key, long leaseId) implements Command {
+    @Override
+    public Need need() {
+        return Need.of(Verb.REGISTER, key.service());
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
         return visitor.deregister(this);

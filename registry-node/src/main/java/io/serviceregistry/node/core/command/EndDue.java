@@ -3,7 +3,7 @@ package io.serviceregistry.node.core.command;
 import io.serviceregistry.node.core.model.Fingerprint;
 
 /**
- * Ends what is due by time, leases apart: overrides and holds.
+ * Ends what is due by time, leases apart: overrides, holds and grants.
  *
  * @param proposerTerm the term in which the leader decided; in an entry of another term the command does nothing
  */

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.core.command;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.InstanceSpec;
 
@@ -29,6 +31,11 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
         int number() {
             return number;
         }
+    }
+
+    @Override
+    public Need need() {
+        return Need.of(Verb.REGISTER, spec.key().service());
     }
 
     @Override

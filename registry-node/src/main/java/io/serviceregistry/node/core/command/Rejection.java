@@ -25,12 +25,25 @@ public enum Rejection {
     /** Detail: the limit. */
     TOO_MANY_OVERRIDES(30),
     /** Detail: the level that the command needs. */
-    FEATURE_LEVEL_TOO_LOW(31);
+    FEATURE_LEVEL_TOO_LOW(31),
+    /** Detail: 1 when an earlier attempt of the request is remembered, else 0. */
+    UNAUTHENTICATED(32),
+    /** Detail: as of {@link #UNAUTHENTICATED}. */
+    PERMISSION_DENIED(33),
+    GRANT_NOT_FOUND(35),
+    TOKEN_EXISTS(36),
+    /** Detail: the limit. */
+    TOO_MANY_GRANTS(37);
 
     private final int number;
 
     Rejection(int number) {
         this.number = number;
+    }
+
+    /** True when it is the caller who is refused, whatever his command. */
+    public boolean isDenial() {
+        return this == UNAUTHENTICATED || this == PERMISSION_DENIED;
     }
 
     /** The number in schemas. */

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.core.command;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.ServiceKey;
 
@@ -7,6 +9,11 @@ import io.serviceregistry.node.core.model.ServiceKey;
  * Ends the storm governor's hold of a service.
  */
 public record ReleaseHold(ServiceKey service) implements Command {
+    @Override
+    public Need need() {
+        return Need.of(Verb.OPERATE, service);
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
         return visitor.releaseHold(this);

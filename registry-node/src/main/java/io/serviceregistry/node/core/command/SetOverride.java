@@ -1,5 +1,8 @@
 package io.serviceregistry.node.core.command;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Scope;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.OverrideScope;
@@ -15,6 +18,11 @@ public record SetOverride(OverrideScope scope, Status status, String reason, Str
     @Override
     public int requiredLevel() {
         return scope.isWide() ? FeatureLevel.WIDE_OVERRIDES : FeatureLevel.FIRST;
+    }
+
+    @Override
+    public Need need() {
+        return Need.of(Verb.OPERATE, Scope.of(scope));
     }
 
     @Override

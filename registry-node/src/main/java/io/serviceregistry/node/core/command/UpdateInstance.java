@@ -1,5 +1,7 @@
 package io.serviceregistry.node.core.command;
 
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.InstanceKey;
@@ -34,6 +36,11 @@ public record UpdateInstance(
         result = metadata == null ? result : result.withMetadata(metadata);
         result = checks == null ? result : result.withChecks(checks);
         return weight == KEEP_WEIGHT ? result : result.withWeight(weight);
+    }
+
+    @Override
+    public Need need() {
+        return Need.of(Verb.REGISTER, key.service());
     }
 
     @Override

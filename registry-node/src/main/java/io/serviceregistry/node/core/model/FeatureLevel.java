@@ -14,8 +14,11 @@ public final class FeatureLevel {
     /** Since this level a service is held only where a whole place has fallen silent, and until enough of it lives again. */
     public static final int SILENT_PLACES = 3;
 
+    /** Since this level commands name their caller, grants judge them, and a history keeps who changed what. */
+    public static final int RIGHTS = 4;
+
     /** The highest level that this version understands. A level is never given another meaning. */
-    public static final int NEWEST = SILENT_PLACES;
+    public static final int NEWEST = RIGHTS;
 
     private FeatureLevel() {}
 }

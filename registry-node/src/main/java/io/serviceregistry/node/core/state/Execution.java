@@ -18,6 +18,9 @@ import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.core.command.ReleaseHold;
 import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.command.RevokeGrant;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.ChangeReason;
@@ -46,13 +49,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One command at work on the tables: lives for one apply. Whatever it changes in the catalog becomes one change set at
- * the next revision; a command that changes nothing there leaves the revision alone.
+ * the next revision; a command that changes nothing there, and no right, leaves the revision alone.
  */
 final class Execution implements Command.Visitor<Outcome> {
     private final Catalog catalog;
     private final LeaseTable leases;
     private final Overrides overrides;
     private final StormGovernor governor;
+    private final Grants grants;
     private final ChangeCollector collector = new ChangeCollector();
     private final Moment moment;
     private final long nowMillis;
@@ -69,6 +73,7 @@ final class Execution implements Command.Visitor<Outcome> {
             LeaseTable leases,
             Overrides overrides,
             StormGovernor governor,
+            Grants grants,
             ClusterSettings settings,
             long graceUntilMillis,
             long begunTerm,
@@ -80,6 +85,7 @@ final class Execution implements Command.Visitor<Outcome> {
         this.leases = leases;
         this.overrides = overrides;
         this.governor = governor;
+        this.grants = grants;
         this.settings = settings;
         this.graceUntilMillis = graceUntilMillis;
         this.begunTerm = begunTerm;
@@ -423,6 +429,7 @@ final class Execution implements Command.Visitor<Outcome> {
         }
         overrides.due(nowMillis).forEach(due -> changeOverride(due.scope(), () -> overrides.remove(due.scope())));
         governor.due(nowMillis).forEach(this::release);
+        grants.endDue(moment);
         return Outcome.DONE;
     }
 
@@ -446,6 +453,21 @@ final class Execution implements Command.Visitor<Outcome> {
             featureLevel = Math.max(featureLevel, command.level());
         }
         return Outcome.DONE;
+    }
+
+    @Override
+    public Outcome setGrant(SetGrant command) {
+        return grants.set(command, moment);
+    }
+
+    @Override
+    public Outcome revokeGrant(RevokeGrant command) {
+        return grants.revoke(command.who(), moment);
+    }
+
+    @Override
+    public Outcome setClosed(SetClosed command) {
+        return grants.setClosed(command.closed(), moment);
     }
 
     private void release(ServiceKey service) {
@@ -478,7 +500,7 @@ final class Execution implements Command.Visitor<Outcome> {
     /** What this command changed, at the revision after it; null when nothing. */
     @Nullable
     ChangeSet changes() {
-        if (collector.isEmpty()) {
+        if (collector.isEmpty() && grants.access().revision() != moment.revision()) {
             return null;
         }
         return collector.changes(moment.revision(), nowMillis, key -> {

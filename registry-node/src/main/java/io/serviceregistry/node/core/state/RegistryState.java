@@ -34,6 +34,8 @@ public final class RegistryState implements ReplicatedState {
     private final Overrides overrides;
     private final StormGovernor governor;
     private final RequestTable requests;
+    private final Grants grants;
+    private final History history;
     private long term;
     private long logIndex;
     private long revision;
@@ -45,6 +47,7 @@ public final class RegistryState implements ReplicatedState {
     private Agreement agreement;
     private int featureLevel;
     private int commandIndex;
+    private long wallMillis;
 
     /** The state that an image shows. */
     public RegistryState(StateImage image) {
@@ -54,6 +57,8 @@ public final class RegistryState implements ReplicatedState {
         overrides = new Overrides(image.overrides());
         governor = new StormGovernor(image.lapses(), image.holds(), catalog.places(), scalars.timeMillis());
         requests = new RequestTable(image.clients(), image.requests());
+        grants = new Grants(image.access());
+        history = new History(image.history());
         term = scalars.term();
         logIndex = scalars.logIndex();
         revision = scalars.revision();
@@ -71,6 +76,7 @@ public final class RegistryState implements ReplicatedState {
     public void beginEntry(EntryHeader entry) {
         skipTo(entry.term(), entry.logIndex());
         commandIndex = 0;
+        wallMillis = entry.wallMillis();
         if (entry.proposerTerm() == entry.term()) {
             long bounded = Math.min(entry.timeMillis(), timeMillis + MAX_TIME_STEP_MILLIS);
             timeMillis = Math.max(timeMillis, bounded);
@@ -96,6 +102,11 @@ public final class RegistryState implements ReplicatedState {
             return rejected(here, Rejection.FEATURE_LEVEL_TOO_LOW, requiredLevel);
         }
         RequestId request = command.request();
+        Rejection refusal = grants.refuse(command);
+        if (refusal != null) {
+            // Before a remembered answer, which is not his to hear any more.
+            return rejected(here, refusal, request != null && requests.find(request) != null ? 1 : 0);
+        }
         if (request == null) {
             return execute(command, here);
         }
@@ -130,6 +141,7 @@ public final class RegistryState implements ReplicatedState {
                 leases,
                 overrides,
                 governor,
+                grants,
                 settings,
                 graceUntilMillis,
                 begunTerm,
@@ -147,6 +159,9 @@ public final class RegistryState implements ReplicatedState {
         ChangeSet changes = execution.changes();
         if (changes != null) {
             revision = changes.revision();
+            if (featureLevel >= FeatureLevel.RIGHTS) {
+                history.keep(changes, Grants.callerOf(command), wallMillis);
+            }
         }
         Position after = new Position(revision, here.logIndex(), here.commandIndex(), here.timeMillis());
         return new Applied(new Result(after, outcome), changes);
@@ -181,6 +196,8 @@ public final class RegistryState implements ReplicatedState {
                 requests.clients(),
                 requests.requests(),
                 agreement,
+                grants.access(),
+                history.deeds(),
                 digest());
     }
 
@@ -198,7 +215,15 @@ public final class RegistryState implements ReplicatedState {
                 .add(settings)
                 .add(agreement)
                 .value();
-        return scalars + raised() + catalog.sum() + leases.sum() + overrides.sum() + governor.sum() + requests.sum();
+        return scalars
+                + raised()
+                + catalog.sum()
+                + leases.sum()
+                + overrides.sum()
+                + governor.sum()
+                + requests.sum()
+                + grants.sum()
+                + history.sum();
     }
 
     /** Nothing at the first level, so that nodes which know no levels have the same digest as long as it holds. */

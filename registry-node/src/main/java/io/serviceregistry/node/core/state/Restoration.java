@@ -1,5 +1,7 @@
 package io.serviceregistry.node.core.state;
 
+import io.serviceregistry.node.core.access.Access;
+import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.Instance;
@@ -71,6 +73,11 @@ public final class Restoration {
                 all(backup.clients(), this::restored),
                 all(backup.requests(), this::restored),
                 Agreement.NONE, // of nodes that are none of this cluster
+                new Access(
+                        backup.access().closed(),
+                        backup.access().revision(),
+                        all(backup.access().grants(), this::restored)),
+                backup.history(),
                 0);
         return new RegistryState(image).image();
     }
@@ -119,6 +126,13 @@ public final class Restoration {
                         override.reason(),
                         override.owner(),
                         later(override.expiresAtMillis()));
+    }
+
+    private Grant restored(Grant grant) {
+        return grant.expiresAtMillis() == Grant.NEVER
+                ? grant
+                : new Grant(
+                        grant.who(), grant.rules(), grant.note(), later(grant.expiresAtMillis()), grant.tokenHash());
     }
 
     private Lapse restored(Lapse lapse) {

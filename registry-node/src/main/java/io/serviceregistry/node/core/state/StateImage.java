@@ -1,6 +1,8 @@
 package io.serviceregistry.node.core.state;
 
+import io.serviceregistry.node.core.access.Access;
 import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.Deed;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Lease;
 import io.serviceregistry.node.core.model.OverrideScope;
@@ -27,6 +29,8 @@ public record StateImage(
         TreePMap<String, Client> clients,
         TreePMap<RememberedRequest.Key, RememberedRequest> requests,
         Agreement agreement,
+        Access access,
+        TreePMap<Long, Deed> history,
         long digest) {
     /**
      * The fields that stand alone.
@@ -66,6 +70,8 @@ public record StateImage(
                 TreePMap.empty(),
                 TreePMap.empty(),
                 Agreement.NONE,
+                Access.UNUSED,
+                TreePMap.empty(),
                 0);
     }
 

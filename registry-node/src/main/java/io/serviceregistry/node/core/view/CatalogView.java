@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** What readers ask of an image. Immutable; any thread. */
 public record CatalogView(StateImage image) {
@@ -35,10 +36,17 @@ public record CatalogView(StateImage image) {
 
     /** At most {@code limit} services of a namespace whose names follow {@code after}, in the order of their names. */
     public List<Service> services(String namespace, String after, int limit) {
+        return services(namespace, after, limit, service -> true);
+    }
+
+    /** The same of the services that are shown. */
+    public List<Service> services(String namespace, String after, int limit, Predicate<ServiceKey> shown) {
         List<Service> page = new ArrayList<>();
         ServiceKey key = image.services().higherKey(new ServiceKey(namespace, after));
         while (key != null && key.namespace().equals(namespace) && page.size() < limit) {
-            page.add(image.services().get(key));
+            if (shown.test(key)) {
+                page.add(image.services().get(key));
+            }
             key = image.services().higherKey(key);
         }
         return page;

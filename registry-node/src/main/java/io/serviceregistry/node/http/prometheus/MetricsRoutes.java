@@ -6,23 +6,31 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServerBuilder;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.http.HttpCallers;
 import io.serviceregistry.node.http.HttpRoutes;
+import io.serviceregistry.node.http.Problems;
 import io.serviceregistry.node.metrics.Exposition;
+import io.serviceregistry.node.service.Administration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** The metrics of this node, for scrapers: {@code /metrics}, as text or as OpenMetrics, whichever is asked for. */
 public final class MetricsRoutes implements HttpRoutes {
+    private final Administration administration;
     private final Function<String, Exposition> scrape;
     private final PageThread thread;
 
     /**
      * The route of the metrics.
      *
+     * @param administration who may hear the status from it may see the metrics
      * @param scrape makes the page that an {@code Accept} prefers
      * @param executor where pages are made; it may refuse
      */
-    public MetricsRoutes(Function<String, Exposition> scrape, Executor executor) {
+    public MetricsRoutes(Administration administration, Function<String, Exposition> scrape, Executor executor) {
+        this.administration = administration;
         this.scrape = scrape;
         this.thread = new PageThread(executor);
     }
@@ -31,7 +39,11 @@ public final class MetricsRoutes implements HttpRoutes {
     public void addTo(ServerBuilder server) {
         server.route().get("/metrics").build((ctx, request) -> {
             String accept = request.headers().get(HttpHeaderNames.ACCEPT, "");
-            return thread.answer(() -> page(scrape.apply(accept)));
+            return HttpResponse.of(CompletableFuture.completedFuture(HttpCallers.of(ctx))
+                    .thenCompose(administration::status)
+                    .thenApply(allowed -> thread.answer(() -> page(scrape.apply(accept))))
+                    .exceptionally(failure ->
+                            Problems.response(failure, Failures.Kind.READ).toHttpResponse()));
         });
     }
 

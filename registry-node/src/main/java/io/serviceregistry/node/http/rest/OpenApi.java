@@ -36,6 +36,14 @@ final class OpenApi {
         ObjectNode components = document.putObject("components");
         schemas.all().set("Problem", problem());
         components.set("schemas", schemas.all());
+        components
+                .putObject("securitySchemes")
+                .putObject("token")
+                .put("type", "http")
+                .put("scheme", "bearer");
+        ArrayNode security = document.putArray("security");
+        security.addObject().putArray("token");
+        security.addObject(); // or none, while the registry is open
         addOtherRoutes(document);
     }
 

@@ -69,7 +69,7 @@ final class RestMethod implements HttpService {
         if (LeaseState.concerns(binding) && !withLeaseState) {
             LeaseState.leaveOut(message);
         }
-        return calls.call(HttpCallers.address(ctx), binding.method(), message.build())
+        return calls.call(HttpCallers.of(ctx), binding.method(), message.build())
                 .thenApplyAsync(
                         // For who has gone or waited too long nothing is made: it would hold up the answers of others.
                         answer -> ctx.log().isComplete()

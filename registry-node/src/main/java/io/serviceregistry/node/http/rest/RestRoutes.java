@@ -10,6 +10,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import io.serviceregistry.node.door.SchemaCalls;
 import io.serviceregistry.node.http.HttpRoutes;
 import io.serviceregistry.node.http.ObservedRequests;
+import io.serviceregistry.proto.v1.Access;
 import io.serviceregistry.proto.v1.Admin;
 import io.serviceregistry.proto.v1.Discovery;
 import io.serviceregistry.proto.v1.Registration;
@@ -21,7 +22,10 @@ import java.util.stream.Stream;
 /** The paths of the public API, as the schema's annotations have them. */
 public final class RestRoutes implements HttpRoutes {
     static final List<ServiceDescriptor> SERVICES = Stream.of(
-                    Registration.getDescriptor(), Discovery.getDescriptor(), Admin.getDescriptor())
+                    Registration.getDescriptor(),
+                    Discovery.getDescriptor(),
+                    Admin.getDescriptor(),
+                    Access.getDescriptor())
             .flatMap(file -> file.getServices().stream())
             .toList();
 

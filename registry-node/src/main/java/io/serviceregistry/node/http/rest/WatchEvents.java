@@ -52,7 +52,7 @@ final class WatchEvents implements HttpService {
         ctx.clearRequestTimeout(); // it ends when its reader goes, or takes nothing
         EventStream stream =
                 new EventStream(ctx, answers, clusterId, EventSource.of(request.headers(), random.nextDouble()));
-        stream.begin(calls.open(HttpCallers.address(ctx), binding.method(), message, stream));
+        stream.begin(calls.open(HttpCallers.of(ctx), binding.method(), message, stream));
         return stream.response();
     }
 

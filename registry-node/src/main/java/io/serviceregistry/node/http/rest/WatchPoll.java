@@ -72,7 +72,7 @@ final class WatchPoll implements HttpService {
         ObservedRequests.openEnded(ctx);
         ctx.setRequestTimeout(TimeoutMode.SET_FROM_NOW, BEGIN.plus(wait));
         NextStep step = new NextStep(answers, clusterId);
-        step.begin(calls.open(HttpCallers.address(ctx), binding.method(), message, step));
+        step.begin(calls.open(HttpCallers.of(ctx), binding.method(), message, step));
         var timeout = ctx.eventLoop().schedule(step::enough, wait.toMillis(), TimeUnit.MILLISECONDS);
         var unused = step.response().whenComplete().handle((done, failure) -> timeout.cancel(false));
         return step.response();

@@ -9,6 +9,7 @@ import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static io.serviceregistry.node.testkit.Fixtures.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
@@ -17,6 +18,7 @@ import io.serviceregistry.node.core.model.LeaseRef;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.StateReport;
 import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.Variants;
 import java.util.Arrays;
 import java.util.List;
@@ -53,7 +55,10 @@ class CommandFingerprintTest {
             new EndDue(1),
             new Barrier(),
             new CompareStates(1, 2, List.of(new StateReport("n1", 3L), new StateReport("n2", 4L))),
-            new RaiseFeatureLevel(1, 2));
+            new RaiseFeatureLevel(1, 2),
+            new SetGrant("token:a", List.of(Gates.rule(Verb.DISCOVER, "payments")), "why", 1_000L, "hash"),
+            new RevokeGrant("token:a"),
+            new SetClosed(true));
 
     /** Not records: its ids are an array. */
     private static final List<RenewLeases> RENEWALS =

@@ -7,6 +7,9 @@ import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static io.serviceregistry.node.testkit.Fixtures.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.access.Access;
+import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.Rejection;
@@ -14,6 +17,7 @@ import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.Deed;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.Lease;
@@ -22,6 +26,7 @@ import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.StatusOverride;
+import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.Variants;
 import java.util.Arrays;
 import java.util.List;
@@ -115,6 +120,18 @@ class StateDigestTest {
                 table("client", new Client("client", 1, 600_000)),
                 requests,
                 new Agreement(7, List.of(new Standing("n1", 8L, 7, 5), new Standing("n2", 9L, 5, 7))),
+                new Access(
+                        true,
+                        3,
+                        table(
+                                "token:a",
+                                new Grant(
+                                        "token:a",
+                                        List.of(Gates.rule(Verb.DISCOVER, "payments")),
+                                        "why",
+                                        9_000,
+                                        "hash"))),
+                table(1L, new Deed(1, 2, 3, key, ChangeReason.UPDATED, "token:a", "10.0.0.9", "weight 1 to 2")),
                 0);
     }
 

@@ -99,6 +99,8 @@ class ServiceViewTest {
                 image.clients(),
                 image.requests(),
                 image.agreement(),
+                image.access(),
+                image.history(),
                 image.digest());
     }
 }

@@ -9,6 +9,7 @@ import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.HttpResponse;
 import io.serviceregistry.node.door.SchemaCalls;
 import io.serviceregistry.node.http.HttpDoor;
+import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.Queue;
@@ -46,7 +47,7 @@ class GoneCallersTest {
         }
 
         @Override
-        public CompletableFuture<Supplier<Message>> call(String from, MethodDescriptor method, Message request) {
+        public CompletableFuture<Supplier<Message>> call(Caller from, MethodDescriptor method, Message request) {
             return CompletableFuture.completedFuture(() -> {
                 made.incrementAndGet();
                 return StatusResponse.getDefaultInstance();
@@ -54,7 +55,7 @@ class GoneCallersTest {
         }
 
         @Override
-        public Stream open(String from, MethodDescriptor method, Message request, Reader reader) {
+        public Stream open(Caller from, MethodDescriptor method, Message request, Reader reader) {
             throw new IllegalArgumentException(method + " (expected: one that answers once)");
         }
     }

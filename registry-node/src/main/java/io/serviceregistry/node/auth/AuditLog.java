@@ -1,0 +1,163 @@
+package io.serviceregistry.node.auth;
+
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.config.AuditConfig;
+import io.serviceregistry.node.core.access.Identity;
+import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.time.Clock;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A line of JSON for each change that a caller asks this node for. Any thread adds, one writes: a full or hanging disk costs lines,
+ * which are counted, and holds up no call.
+ */
+public final class AuditLog {
+    /** Some seconds at the highest rates. */
+    static final int MAX_WAITING = 100_000;
+
+    /** Between two writes. More are counted: a stranger must not push the changes out of the file. */
+    static final int MAX_REFUSALS = 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+
+    /** In ASCII, so that no text of a user breaks or turns a line. */
+    private static final ObjectWriter JSON = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
+
+    private record Line(long wallMillis, Identity caller, String what, String outcome, OptionalLong revision) {}
+
+    private final AuditConfig config;
+    private final Clock clock;
+    private final BlockingQueue<Line> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
+    private final AtomicLong refusals = new AtomicLong();
+    private final LongAdder lost = new LongAdder();
+    private boolean failing;
+
+    AuditLog(AuditConfig config, Clock clock) throws StartException {
+        this.config = config;
+        this.clock = clock;
+        try {
+            write(List.of());
+        } catch (IOException e) {
+            throw new StartException(ExitCode.CONFIG, why(e));
+        }
+    }
+
+    /** True when lines have a file of their own. */
+    public boolean hasFile() {
+        return config.file().isPresent();
+    }
+
+    /** Adds what a call came to. */
+    public void add(Identity caller, String what, String outcome, OptionalLong revision) {
+        if (!waiting.offer(new Line(clock.wallMillis(), caller, what, outcome, revision))) {
+            lost.increment();
+        }
+    }
+
+    /** Adds a call whose caller was not found to have the right to it. */
+    public void addRefusal(Identity caller, String what, String outcome) {
+        if (refusals.incrementAndGet() <= MAX_REFUSALS) {
+            add(caller, what, outcome, OptionalLong.empty());
+        }
+    }
+
+    /** How many lines could not be written. */
+    public long lost() {
+        return lost.sum();
+    }
+
+    /** Writes what waits. Blocks as the disk does. */
+    public synchronized void flush() {
+        long more = refusals.getAndSet(0) - MAX_REFUSALS;
+        if (more > 0) {
+            add(Identity.anonymous(""), more + " more calls of any caller", "REFUSED", OptionalLong.empty());
+        }
+        List<Line> lines = new ArrayList<>();
+        if (waiting.drainTo(lines) == 0) {
+            return;
+        }
+        try {
+            write(lines);
+            failing = false;
+        } catch (IOException e) {
+            lost.add(lines.size());
+            if (!failing) {
+                LOG.warn("{}; lines are lost until it can", why(e));
+            }
+            failing = true;
+        }
+    }
+
+    private void write(List<Line> lines) throws IOException {
+        if (config.file().isEmpty()) {
+            for (Line line : lines) {
+                LOG.info("{}", json(line));
+            }
+            return;
+        }
+        try (Writer out = open(config.file().get())) {
+            for (Line line : lines) {
+                out.append(json(line)).append('\n');
+            }
+        }
+    }
+
+    /** Anew each time, so that logrotate may move the file. */
+    private Writer open(Path file) throws IOException {
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) >= config.maxBytes()) {
+            Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
+        }
+        FileAttribute<?>[] ownerOnly =
+                file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                        ? new FileAttribute<?>[] {
+                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
+                        }
+                        : new FileAttribute<?>[0];
+        return Channels.newWriter(
+                Files.newByteChannel(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), ownerOnly),
+                StandardCharsets.UTF_8);
+    }
+
+    private static String json(Line line) throws IOException {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("time", Instant.ofEpochMilli(line.wallMillis()).toString())
+                .put("who", line.caller().toString())
+                .put("from", line.caller().address())
+                .put("what", line.what())
+                .put("outcome", line.outcome());
+        line.revision().ifPresent(revision -> json.put("revision", revision));
+        return JSON.writeValueAsString(json);
+    }
+
+    private String why(IOException e) {
+        return AuditConfig.FILE + ": " + config.file().map(Path::toString).orElse("") + " cannot be written (" + e
+                + ')';
+    }
+}

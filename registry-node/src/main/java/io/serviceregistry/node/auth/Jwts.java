@@ -1,0 +1,167 @@
+package io.serviceregistry.node.auth;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import io.serviceregistry.node.config.JwtConfig;
+import io.serviceregistry.node.core.access.Identity;
+import io.serviceregistry.node.time.Clock;
+import java.text.ParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the names in JWTs of one issuer. A signature costs up to some milliseconds, so each JWT is checked once and then known by its
+ * hash. It holds until its {@code exp}, and while the issuer lists its key. Thread-safe, never blocks.
+ */
+final class Jwts {
+    /** Names are in every command of their caller. */
+    static final int MAX_NAMES = 32;
+
+    /** Some 50 MB; JWTs beyond are checked each time. */
+    private static final int MAX_KNOWN = 100_000;
+
+    /** By how much the issuer's clock may be ahead: a JWT is often used in the second in which it was made. */
+    private static final long AHEAD_MILLIS = 60_000;
+
+    /** With public keys alone: by a MAC anybody could sign with a public key as the secret. */
+    private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
+            JWSAlgorithm.RS256,
+            JWSAlgorithm.RS384,
+            JWSAlgorithm.RS512,
+            JWSAlgorithm.PS256,
+            JWSAlgorithm.PS384,
+            JWSAlgorithm.PS512,
+            JWSAlgorithm.ES256,
+            JWSAlgorithm.ES384,
+            JWSAlgorithm.ES512);
+
+    /** What a grant can name. */
+    private static final Pattern NAME =
+            Pattern.compile("[^\\p{C}*]{1," + (Identity.MAX_NAME_BYTES - Identity.JWT.length()) + '}');
+
+    private record Checked(List<String> names, long expiresAtMillis, JWK key) {}
+
+    /** A JWT names nobody. */
+    private static final class WrongException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        WrongException(String why) {
+            super(why, null, false, false);
+        }
+    }
+
+    private final JwtConfig config;
+    private final IssuerKeys keys;
+    private final Budgets budgets;
+    private final Clock clock;
+    private final Map<String, Checked> known = new ConcurrentHashMap<>();
+
+    Jwts(JwtConfig config, IssuerKeys keys, Budgets budgets, Clock clock) {
+        this.config = config;
+        this.keys = keys;
+        this.budgets = budgets;
+        this.clock = clock;
+    }
+
+    Proof prove(String text, String hash, String address) {
+        Checked before = known.get(hash);
+        if (before != null && holds(before)) {
+            return proof(before, address);
+        }
+        if (keys.current().isEmpty()) {
+            return Proof.flawed(
+                    address, new Proof.Flaw("this node has not got the keys of the issuer of JWTs yet", true));
+        }
+        try {
+            Checked checked = check(SignedJWT.parse(text), address);
+            if (known.size() < MAX_KNOWN) {
+                known.put(hash, checked);
+            }
+            return proof(checked, address);
+        } catch (WrongException e) {
+            return Proof.flawed(address, "the JWT " + e.getMessage());
+        } catch (OverBudgetException e) {
+            throw e;
+        } catch (ParseException | JOSEException | RuntimeException e) { // the library throws the last at odd headers
+            return Proof.flawed(address, "the token is neither one of this registry nor a signed JWT");
+        }
+    }
+
+    /** Forgets those that have ended. */
+    void sweep() {
+        known.values().removeIf(checked -> !holds(checked));
+    }
+
+    private Proof proof(Checked checked, String address) {
+        return Proof.of(checked.names(), address, () -> holds(checked));
+    }
+
+    private boolean holds(Checked checked) {
+        return clock.wallMillis() < checked.expiresAtMillis()
+                && keys.current().orElse(List.of()).contains(checked.key());
+    }
+
+    /** The signature last, as it costs most. */
+    private Checked check(SignedJWT jwt, String address) throws WrongException, ParseException, JOSEException {
+        JWTClaimsSet claims = jwt.getJWTClaimsSet();
+        require(ALGORITHMS.contains(jwt.getHeader().getAlgorithm()), "is not signed by RSA or ECDSA");
+        require(config.issuer().equals(claims.getIssuer()), "has another iss than auth.jwt-issuer");
+        require(claims.getAudience().contains(config.audience()), "has another aud than auth.jwt-audience");
+        require(claims.getExpirationTime() != null, "has no exp");
+        long expiresAtMillis = claims.getExpirationTime().toInstant().toEpochMilli();
+        require(clock.wallMillis() < expiresAtMillis, "has expired");
+        require(
+                claims.getNotBeforeTime() == null
+                        || claims.getNotBeforeTime().toInstant().toEpochMilli() <= clock.wallMillis() + AHEAD_MILLIS,
+                "is not valid yet");
+        return new Checked(names(claims.getClaim(config.claim())), expiresAtMillis, signer(jwt, address));
+    }
+
+    private List<String> names(@Nullable Object claim) throws WrongException {
+        Stream<?> values = claim instanceof List<?> list ? list.stream() : Stream.ofNullable(claim);
+        List<String> names = values.filter(value ->
+                        value instanceof String name && NAME.matcher(name).matches())
+                .map(name -> Identity.JWT + name)
+                .distinct()
+                .toList();
+        require(
+                !names.isEmpty() && names.size() <= MAX_NAMES,
+                "has not 1.." + MAX_NAMES + " names in its claim " + config.claim());
+        return names;
+    }
+
+    private JWK signer(SignedJWT jwt, String address) throws WrongException, JOSEException {
+        JWKMatcher fitting = JWKMatcher.forJWSHeader(jwt.getHeader());
+        for (JWK key : keys.current().orElse(List.of())) {
+            if (fitting.matches(key)) {
+                budgets.spend(Budgets.Kind.SIGNATURES, address);
+                var verifier = key instanceof RSAKey rsa ? new RSASSAVerifier(rsa) : new ECDSAVerifier((ECKey) key);
+                if (verifier.supportedJWSAlgorithms().contains(jwt.getHeader().getAlgorithm())
+                        && jwt.verify(verifier)) {
+                    return key;
+                }
+            }
+        }
+        keys.missed();
+        throw new WrongException("is not signed by a key in auth.jwt-keys");
+    }
+
+    private static void require(boolean holds, String otherwise) throws WrongException {
+        if (!holds) {
+            throw new WrongException(otherwise);
+        }
+    }
+}

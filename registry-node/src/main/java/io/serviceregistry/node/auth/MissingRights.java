@@ -1,0 +1,84 @@
+package io.serviceregistry.node.auth;
+
+import io.serviceregistry.node.core.access.Access;
+import io.serviceregistry.node.core.access.Identity;
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Rights;
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The callers of this node that lack a right of their own, so that an operator sees them before he closes the registry. Thread-safe. */
+public final class MissingRights {
+    /** All fit into one answer. The one that was seen longest ago makes room. */
+    static final int MAX_KEPT = 2_000;
+
+    private static final long KEEP_NANOS = Duration.ofDays(1).toNanos();
+
+    /** The list is incomplete while callers that were seen so lately had to make room. */
+    private static final long LATELY_NANOS = Duration.ofMinutes(5).toNanos();
+
+    /** Calls of one kind; see {@code registry.v1.MissingRight}. */
+    public record Missing(
+            Identity caller, String call, String missing, boolean allowedAsAnonymous, long calls, long ageMillis) {}
+
+    /** The latest first. */
+    public record Report(List<Missing> missing, boolean incomplete) {}
+
+    private record Call(Identity caller, Optional<Proof.Flaw> flaw, String what, Need need) {}
+
+    private record Seen(long calls, long lastNanos) {}
+
+    private final Clock clock;
+    private final Map<Call, Seen> seen = new LinkedHashMap<>(16, 0.75f, true);
+    private @Nullable Seen lastDropped;
+
+    MissingRights(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Notes a call. */
+    public synchronized void note(Proof proof, String what, Need need) {
+        seen.merge(
+                new Call(proof.identity(), proof.flaw(), what, need),
+                new Seen(1, clock.monotonicNanos()),
+                (before, now) -> new Seen(before.calls() + 1, now.lastNanos()));
+        if (seen.size() > MAX_KEPT) {
+            lastDropped = seen.remove(seen.keySet().iterator().next());
+        }
+    }
+
+    /** Those who still lack it by these grants. */
+    public synchronized Report report(Access access) {
+        long nowNanos = clock.monotonicNanos();
+        seen.values().removeIf(each -> nowNanos - each.lastNanos() > KEEP_NANOS);
+        List<Missing> found = new ArrayList<>();
+        seen.forEach((call, when) -> {
+            Optional<Rights> rights = access.asClosed()
+                    .rightsOf(call.caller())
+                    .filter(any -> call.flaw().isEmpty());
+            if (rights.isEmpty() || !rights.get().own().allow(call.need())) {
+                String missing = rights.isPresent()
+                        ? call.need().toString()
+                        : "a valid token"
+                                + call.flaw().map(flaw -> ": " + flaw.why()).orElse("");
+                found.add(new Missing(
+                        call.caller(),
+                        call.what(),
+                        missing,
+                        rights.isPresent() && rights.get().allow(call.need()),
+                        when.calls(),
+                        TimeUnit.NANOSECONDS.toMillis(nowNanos - when.lastNanos())));
+            }
+        });
+        Collections.reverse(found);
+        return new Report(found, lastDropped != null && nowNanos - lastDropped.lastNanos() < LATELY_NANOS);
+    }
+}

@@ -1,0 +1,62 @@
+package io.serviceregistry.node.config;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The issuer whose JWTs name callers.
+ *
+ * @param audience without one, a JWT that was shown to any other service could be used here
+ * @param keys where the issuer's JWK set is: a file, or a URL that nobody on the way can answer for
+ * @param claim has the caller's name, or a list of names
+ */
+public record JwtConfig(String issuer, String audience, URI keys, String claim) {
+    public static final String KEYS = "auth.jwt-keys";
+    static final String ISSUER = "auth.jwt-issuer";
+    static final String AUDIENCE = "auth.jwt-audience";
+    static final String CLAIM = "auth.jwt-claim";
+
+    private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
+
+    static Optional<JwtConfig> read(ConfigValues values) {
+        List<String> all = List.of(ISSUER, AUDIENCE, KEYS);
+        List<String> missing =
+                all.stream().filter(key -> values.text(key).isEmpty()).toList();
+        if (missing.equals(all)) {
+            return Optional.empty();
+        }
+        if (!missing.isEmpty()) {
+            throw new ConfigException(
+                    missing.get(0), missing.get(0) + " is missing (expected: all of " + all + ", or none)");
+        }
+        return Optional.of(new JwtConfig(values.text(ISSUER), values.text(AUDIENCE), keys(values), values.text(CLAIM)));
+    }
+
+    public boolean keysAreAFile() {
+        return "file".equals(keys.getScheme());
+    }
+
+    private static URI keys(ConfigValues values) {
+        String text = values.text(KEYS);
+        if (!text.contains("://")) {
+            return values.findFile(KEYS).orElseThrow().toUri();
+        }
+        try {
+            URI url = new URI(text);
+            if (url.getUserInfo() != null) {
+                throw new ConfigException(KEYS, KEYS + " has a user in it (expected: a URL of public keys)");
+            }
+            if (url.getHost() != null
+                    && ("https".equalsIgnoreCase(url.getScheme())
+                            || ("http".equalsIgnoreCase(url.getScheme()) && LOOPBACK.contains(url.getHost())))) {
+                return url;
+            }
+        } catch (URISyntaxException e) {
+            throw new ConfigException(KEYS, text, "a URL: " + e.getReason());
+        }
+        throw new ConfigException(KEYS, text, "the path of a file, an https URL, or an http URL of localhost");
+    }
+}

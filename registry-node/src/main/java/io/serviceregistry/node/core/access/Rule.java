@@ -1,0 +1,41 @@
+package io.serviceregistry.node.core.access;
+
+import io.serviceregistry.node.core.model.Fingerprint;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Allows verbs on services. Namespace and service are each a name, or the beginning of names followed by {@code *}. */
+public record Rule(List<Verb> verbs, String namespace, String service) implements Fingerprint.Part {
+    /** All names. */
+    public static final String ALL = "*";
+
+    public static final Rule EVERYTHING = new Rule(List.of(Verb.values()), ALL, ALL);
+
+    public Rule {
+        verbs = verbs.stream().distinct().sorted().toList();
+    }
+
+    boolean allows(Verb verb, Scope scope) {
+        return verbs.contains(verb) && covers(namespace, scope.namespace()) && covers(service, scope.service());
+    }
+
+    /** No name has a star in it, so {@link #ALL} is covered by itself alone. */
+    private static boolean covers(String pattern, String name) {
+        return name.equals(Scope.SOME)
+                || (pattern.endsWith(ALL)
+                        ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
+                        : name.equals(pattern));
+    }
+
+    @Override
+    public String toString() {
+        return verbs.stream().map(Verb::name).collect(Collectors.joining(",")) + ':' + namespace + '/' + service;
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint.add(verbs.size());
+        verbs.forEach(verb -> fingerprint.add(verb.number()));
+        fingerprint.add(namespace).add(service);
+    }
+}

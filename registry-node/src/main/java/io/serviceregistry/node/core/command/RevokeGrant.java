@@ -1,0 +1,28 @@
+package io.serviceregistry.node.core.command;
+
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.Fingerprint;
+
+/** Takes a grant away; a token is void with it. */
+public record RevokeGrant(String who) implements Command {
+    @Override
+    public int requiredLevel() {
+        return FeatureLevel.RIGHTS;
+    }
+
+    @Override
+    public Need need() {
+        return Need.TO_GRANT;
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+        return visitor.revokeGrant(this);
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint.add(16).add(who);
+    }
+}

@@ -1,0 +1,54 @@
+package io.serviceregistry.node.core.command;
+
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Rule;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.Fingerprint;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets or replaces the grant of a caller.
+ *
+ * @param note null leaves it as it was
+ * @param expiresAfterMillis 0 means never; null leaves it as it was
+ * @param tokenHash of a new token; else empty
+ */
+public record SetGrant(
+        String who,
+        List<Rule> rules,
+        @Nullable String note,
+        @Nullable Long expiresAfterMillis,
+        String tokenHash) implements Command {
+    public SetGrant {
+        rules = List.copyOf(rules);
+    }
+
+    @Override
+    public int requiredLevel() {
+        return FeatureLevel.RIGHTS;
+    }
+
+    @Override
+    public Need need() {
+        return Need.TO_GRANT;
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+        return visitor.setGrant(this);
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint
+                .add(15)
+                .add(who)
+                .addAll(rules, rules.size())
+                .add(note != null)
+                .add(note == null ? "" : note)
+                .add(expiresAfterMillis != null)
+                .add(expiresAfterMillis == null ? 0 : expiresAfterMillis)
+                .add(tokenHash);
+    }
+}

@@ -1,0 +1,98 @@
+package io.serviceregistry.node.rpc;
+
+import io.serviceregistry.node.auth.MissingRights;
+import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.access.Rule;
+import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.model.Deed;
+import io.serviceregistry.node.service.InvalidFieldException;
+import io.serviceregistry.proto.v1.HistoryEntry;
+import io.serviceregistry.proto.v1.MissingRight;
+import io.serviceregistry.proto.v1.SetAccessModeRequest;
+import io.serviceregistry.proto.v1.SetGrantRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Grants and the history, from and to the public schema. No hash goes out. */
+final class AccessMapper {
+    private AccessMapper() {}
+
+    static SetGrant command(SetGrantRequest request) {
+        List<Rule> rules = new ArrayList<>();
+        for (var rule : request.getRulesList()) {
+            String field = "rules[" + rules.size() + "].verbs";
+            rules.add(new Rule(
+                    rule.getVerbsValueList().stream()
+                            .map(number -> verb(field, number))
+                            .toList(),
+                    rule.getNamespace(),
+                    rule.getService()));
+        }
+        return new SetGrant(
+                request.getWho(),
+                rules,
+                request.hasNote() ? request.getNote() : null,
+                request.hasExpiresAfterMillis() ? request.getExpiresAfterMillis() : null,
+                request.getTokenHash());
+    }
+
+    private static Verb verb(String field, int number) {
+        return Verb.find(number)
+                .orElseThrow(() -> new InvalidFieldException(
+                        field, Integer.toString(number), "DISCOVER, REGISTER, OPERATE or ADMIN"));
+    }
+
+    static boolean closed(SetAccessModeRequest request) {
+        return switch (request.getMode()) {
+            case ACCESS_MODE_CLOSED -> true;
+            case ACCESS_MODE_OPEN -> false;
+            case ACCESS_MODE_UNSPECIFIED, UNRECOGNIZED ->
+                throw new InvalidFieldException("mode", Integer.toString(request.getModeValue()), "OPEN or CLOSED");
+        };
+    }
+
+    static List<io.serviceregistry.proto.v1.Rule> rules(List<Rule> rules) {
+        return rules.stream()
+                .map(rule -> io.serviceregistry.proto.v1.Rule.newBuilder()
+                        .addAllVerbsValue(
+                                rule.verbs().stream().map(Verb::number).toList())
+                        .setNamespace(rule.namespace())
+                        .setService(rule.service())
+                        .build())
+                .toList();
+    }
+
+    static io.serviceregistry.proto.v1.Grant grant(Grant grant) {
+        return io.serviceregistry.proto.v1.Grant.newBuilder()
+                .setWho(grant.who())
+                .addAllRules(rules(grant.rules()))
+                .setNote(grant.note())
+                .setExpiresAtMillis(grant.expiresAtMillis())
+                .build();
+    }
+
+    static MissingRight missing(MissingRights.Missing missing) {
+        return MissingRight.newBuilder()
+                .setCaller(missing.caller().toString())
+                .setAddress(missing.caller().address())
+                .setCall(missing.call())
+                .setMissing(missing.missing())
+                .setAllowedAsAnonymous(missing.allowedAsAnonymous())
+                .setCalls(missing.calls())
+                .setAgeMillis(missing.ageMillis())
+                .build();
+    }
+
+    static HistoryEntry entry(Deed deed) {
+        return HistoryEntry.newBuilder()
+                .setRevision(deed.revision())
+                .setWallMillis(deed.wallMillis())
+                .setInstanceId(deed.key().instanceId())
+                .setReasonValue(deed.reason().number())
+                .setCaller(deed.caller())
+                .setAddress(deed.address())
+                .setDetail(deed.detail())
+                .build();
+    }
+}

@@ -1,0 +1,70 @@
+package io.serviceregistry.node.service;
+
+import io.serviceregistry.node.core.access.Identity;
+
+/** A caller may not have what he asks for. The message names him and what he lacks. Nothing was done. */
+public final class DeniedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** As in the public schema. */
+    public enum Reason {
+        UNAUTHENTICATED,
+        PERMISSION_DENIED,
+        PERMISSION_CHANGED
+    }
+
+    private final Reason reason;
+    private final String caller;
+    private final String missing;
+
+    private DeniedException(Reason reason, String message, Identity caller, String missing) {
+        super(message, null, false, false);
+        this.reason = reason;
+        this.caller = shown(caller);
+        this.missing = missing;
+    }
+
+    static DeniedException unproved(Identity caller, String why) {
+        return new DeniedException(Reason.UNAUTHENTICATED, why, caller, "a valid token");
+    }
+
+    /** The same words whether a token of that name is there or not. */
+    static DeniedException wrongToken(Identity caller) {
+        return unproved(caller, caller.token() + " is wrong, revoked or expired");
+    }
+
+    static DeniedException lacking(Identity caller, String missing) {
+        return caller.isAnonymous()
+                ? new DeniedException(
+                        Reason.UNAUTHENTICATED,
+                        "the call has no token, and anonymous lacks " + missing,
+                        caller,
+                        missing)
+                : new DeniedException(Reason.PERMISSION_DENIED, shown(caller) + " lacks " + missing, caller, missing);
+    }
+
+    static DeniedException changed(Identity caller) {
+        return new DeniedException(
+                Reason.PERMISSION_CHANGED, "the rights of " + shown(caller) + " have changed", caller, "");
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+
+    public String caller() {
+        return caller;
+    }
+
+    public String missing() {
+        return missing;
+    }
+
+    /** Errors travel in trailers, of which gRPC's clients take 8 KiB. */
+    private static String shown(Identity caller) {
+        String names = caller.toString();
+        return names.length() <= Identity.MAX_NAME_BYTES
+                ? names
+                : caller.allNames().get(0) + " and " + (caller.allNames().size() - 1) + " more";
+    }
+}

@@ -1,0 +1,107 @@
+package io.serviceregistry.node.service;
+
+import io.serviceregistry.node.auth.Auth;
+import io.serviceregistry.node.auth.MissingRights;
+import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.Position;
+import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.core.command.RevokeGrant;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.replication.Lane;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Shows and changes who may do what. Throws and completes as {@link Registrations} and {@link Discovery} do. Thread-safe, never blocks. */
+public final class Granting {
+    /** A hundred of the largest grants fit into the 4 MB that gRPC's clients take. */
+    static final int MAX_PAGE_SIZE = 100;
+
+    /** A caller as this node knows him. */
+    public record Self(ReadView from, List<String> names) {}
+
+    /** A page of grants; {@code nextPageToken} is empty when it is the last. */
+    public record Page(ReadView from, List<Grant> grants, String nextPageToken) {}
+
+    /** Who lacks a right at this node. */
+    public record Lacks(ReadView from, MissingRights.Report report) {}
+
+    private final String clusterId;
+    private final Auth auth;
+    private final Reads reads;
+    private final Submissions submissions;
+
+    public Granting(
+            String clusterId,
+            Auth auth,
+            ReadConsistency consistency,
+            Submissions submissions,
+            AdmissionControl admission) {
+        this.clusterId = clusterId;
+        this.auth = auth;
+        this.reads = new Reads(consistency, admission);
+        this.submissions = submissions;
+    }
+
+    /** Who the caller is. */
+    public CompletableFuture<Self> self(Caller caller) {
+        Pass pass = reads.admission().admit(caller, Action.LOOK);
+        return reads.view(pass, ReadOptions.LOCAL)
+                .thenApply(from -> new Self(from, pass.identity().allNames()));
+    }
+
+    /** Sets or replaces a grant. */
+    public CompletableFuture<Position> set(Caller caller, @Nullable RequestId request, SetGrant grant) {
+        return submit(caller, request, GrantRules.grant(grant));
+    }
+
+    /** Takes a grant away. */
+    public CompletableFuture<Position> revoke(Caller caller, @Nullable RequestId request, String who) {
+        return submit(caller, request, new RevokeGrant(GrantRules.who(who)));
+    }
+
+    /** Closes the registry, or opens it. */
+    public CompletableFuture<Position> setClosed(Caller caller, @Nullable RequestId request, boolean closed) {
+        if (!closed && auth.closed()) {
+            throw new InvalidFieldException(
+                    "mode", "OPEN", "CLOSED while a node has auth.mode: closed; start all nodes with open first");
+        }
+        return submit(caller, request, new SetClosed(closed));
+    }
+
+    /** A page of the grants, in the order of their names; {@code pageSize} 0 means the most. */
+    public CompletableFuture<Page> page(Caller caller, long pageSize, String pageToken, ReadOptions read) {
+        long size = FieldRules.number("page_size", pageSize, 0, MAX_PAGE_SIZE) == 0 ? MAX_PAGE_SIZE : pageSize;
+        PageTokens tokens = PageTokens.ofGrants(clusterId);
+        String after = pageToken.isEmpty() ? "" : tokens.read(pageToken);
+        return reads.view(caller, Need.TO_GRANT, read).thenApply(from -> {
+            Collection<Grant> rest =
+                    from.view().image().access().grants().tailMap(after, false).values();
+            List<Grant> page = rest.stream().limit(size).toList();
+            return new Page(
+                    from,
+                    page,
+                    rest.size() > size ? tokens.after(page.get(page.size() - 1).who()) : "");
+        });
+    }
+
+    /** The callers of this node that lack a right, by all grants that were acknowledged. */
+    public CompletableFuture<Lacks> lacks(Caller caller) {
+        return reads.view(caller, Need.TO_GRANT, ReadOptions.LINEARIZABLE)
+                .thenApply(from -> new Lacks(
+                        from, auth.missingRights().report(from.view().image().access())));
+    }
+
+    /** In the lane that no flood of registrations holds up: a revocation may be what ends the flood. */
+    private CompletableFuture<Position> submit(Caller caller, @Nullable RequestId request, Command command) {
+        RequestId checked = request == null ? null : InstanceRules.request("request_id", request);
+        return submissions
+                .submit(caller, Action.GRANT, Lane.LEAVE, checked, command)
+                .thenApply(Result::position);
+    }
+}

@@ -1,0 +1,81 @@
+package io.serviceregistry.node.auth;
+
+import static io.serviceregistry.node.testkit.Gates.hash;
+import static io.serviceregistry.node.testkit.Gates.holder;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.node.config.AuditConfig;
+import io.serviceregistry.node.core.access.Identity;
+import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.testkit.ManualClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AuditLogTest {
+    private final Path file;
+    private final AuditLog log;
+
+    AuditLogTest(@TempDir Path directory) throws StartException {
+        file = directory.resolve("audit");
+        log = new AuditLog(new AuditConfig(Optional.of(file), 16 << 10), new ManualClock());
+    }
+
+    @Test
+    void aChangeIsOneLineWhateverItsText() throws IOException {
+        String text = "a\r\n\"b\u2028\u001b[2J";
+        log.add(holder("ana"), text, "OK", OptionalLong.of(7));
+        log.flush();
+
+        assertThat(Files.readString(file)).matches("[ -~]+\n").doesNotContain(hash("ana"));
+        assertThat(new ObjectMapper().readTree(file.toFile()).path("what").asText())
+                .isEqualTo(text);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+    }
+
+    @Test
+    void strangersPushNoChangeOut() throws IOException {
+        IntStream.range(0, AuditLog.MAX_REFUSALS + 500)
+                .forEach(i -> log.addRefusal(holder("x"), "register", "UNAUTHENTICATED"));
+        log.flush();
+
+        assertThat(Files.readAllLines(file))
+                .hasSize(AuditLog.MAX_REFUSALS + 1)
+                .last()
+                .asString()
+                .contains("500 more calls");
+    }
+
+    @Test
+    void aFullFileIsPutAside() {
+        for (String what : List.of("x".repeat(16 << 10), "second")) {
+            log.add(holder("ana"), what, "OK", OptionalLong.empty());
+            log.flush();
+        }
+
+        assertThat(file).content().contains("second").doesNotContain("xxx");
+        assertThat(file.resolveSibling("audit.1")).content().contains("xxx");
+    }
+
+    @Test
+    void linesThatCannotBeKeptAreCounted() throws IOException {
+        Files.delete(file);
+        Files.createDirectory(file);
+        Identity caller = holder("ana");
+        IntStream.rangeClosed(0, AuditLog.MAX_WAITING)
+                .forEach(i -> log.add(caller, "register", "OK", OptionalLong.empty()));
+        assertThat(log.lost()).isEqualTo(1);
+
+        log.flush();
+        assertThat(log.lost()).isEqualTo(AuditLog.MAX_WAITING + 1);
+    }
+}

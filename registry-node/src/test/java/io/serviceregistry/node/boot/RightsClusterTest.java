@@ -1,0 +1,304 @@
+package io.serviceregistry.node.boot;
+
+import static io.serviceregistry.node.testkit.Gates.grant;
+import static io.serviceregistry.node.testkit.Gates.hash;
+import static io.serviceregistry.node.testkit.Gates.rule;
+import static io.serviceregistry.node.testkit.Gates.token;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.grpc.ManagedChannel;
+import io.serviceregistry.node.auth.TokenText;
+import io.serviceregistry.node.config.Port;
+import io.serviceregistry.node.config.TlsMode;
+import io.serviceregistry.node.core.access.Rule;
+import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.testkit.Authority;
+import io.serviceregistry.node.testkit.Gates;
+import io.serviceregistry.node.testkit.NodeFiles;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.BackupRequest;
+import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.proto.v1.WatchRequest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** The life of a closed cluster of three, of which n3 begins in a version that knows no rights. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RightsClusterTest {
+    private static final String PAYMENTS = "{\"serviceName\": \"payments\", \"host\": \"10.0.0.7\", \"port\": 1}";
+
+    private final Authority authority;
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.serviceregistry");
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    private Path directory;
+    private NodesInOneJvm nodes;
+    private NodesHttp root;
+    private volatile int levelOfN3 = FeatureLevel.RIGHTS - 1;
+
+    RightsClusterTest() throws Exception {
+        authority = new Authority();
+    }
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.TRACE);
+        Files.writeString(directory.resolve("operators"), "root " + hash("root"));
+        Map<String, String> settings = new TreeMap<>();
+        for (String id : List.of("n1", "n2", "n3")) {
+            settings.put(
+                    id,
+                    NodeFiles.issued(directory, authority, NodesInOneJvm.CLUSTER_ID, id)
+                                    .section(TlsMode.ACCEPT)
+                            + """
+                    auth: {mode: closed, operators: %s/operators}
+                    audit: {file: %s/audit-%s}
+                    raft: {snapshot-entries: 100, preserved-log-entries: 100, log-segment-size: 2MB}
+                    """.formatted(directory, directory, id));
+        }
+        nodes = new NodesInOneJvm(
+                3,
+                directory,
+                id -> settings.getOrDefault(id, ""),
+                id -> new NodeParts() {
+                    @Override
+                    public int supportedLevel() {
+                        return id.equals("n3") ? levelOfN3 : FeatureLevel.NEWEST;
+                    }
+                },
+                NodesInOneJvm.CLUSTER_ID,
+                Optional.empty());
+        root = new NodesHttp(nodes).showing(token("root"));
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        logger.detachAppender(log);
+        logger.setLevel(Level.INFO);
+        nodes.close();
+        assertThat(nodes.faults()).isEmpty();
+    }
+
+    @Test
+    @Order(1)
+    void untilAllNodesKnowRightsOperatorsAloneGetIn() throws Exception {
+        soon(() -> root.ok("POST", "n1", "/register", PAYMENTS));
+        assertThat(root.showing("").status("POST", "n1", "/register", PAYMENTS)).isEqualTo(401);
+        assertThat(root.send("POST", "n1", "/v1/grants", "{\"who\": \"anonymous\"}")
+                        .body())
+                .contains("FEATURE_LEVEL_TOO_LOW");
+        awaitAgreement();
+
+        nodes.stop("n3");
+        levelOfN3 = FeatureLevel.NEWEST;
+        nodes.start("n3");
+        soon(() -> root.grant("n3", grant("pay", rule(Verb.REGISTER, "payments"))));
+        awaitAgreement();
+    }
+
+    @Test
+    @Order(2)
+    void grantsAndRevocationsHoldOnEveryNodeOnceAcknowledged() throws Exception {
+        for (String node : nodes.ids()) {
+            String other = nodes.others(node).get(0);
+            NodesHttp caller = root.showing(token(node));
+            root.grant(other, grant(node, Rule.EVERYTHING));
+            caller.ok("POST", node, "/register", PAYMENTS);
+            var watch = nodes.discovery(node)
+                    .withDeadlineAfter(1, TimeUnit.MINUTES)
+                    .withInterceptors(Gates.showing(token(node)))
+                    .watch(WatchRequest.getDefaultInstance());
+            assertThat(watch.next().hasSnapshot()).isTrue();
+
+            root.ok("POST", other, "/v1/grants:revoke", "{\"who\": \"token:" + node + "\"}");
+
+            assertThat(List.of(
+                            caller.status("POST", node, "/register", PAYMENTS),
+                            caller.status("POST", node, "/heartbeat", PAYMENTS),
+                            caller.status("GET", node, "/v1/namespaces", "")))
+                    .containsOnly(401);
+            assertThatThrownBy(() -> watch.forEachRemaining(each -> {})).hasMessageEndingWith("have changed");
+        }
+    }
+
+    @Test
+    @Order(3)
+    void aCertificateNamesItsCallerByOneSpiffeUri() throws Exception {
+        root.grant("n1", new SetGrant("spiffe://test/shop/*", List.of(), null, null, ""));
+
+        assertThat(statusFor("spiffe://test/shop/cart")).containsExactly("OK", "200", "200");
+        assertThat(statusFor("spiffe://test/shopping")).containsExactly("PERMISSION_DENIED", "403", "403");
+        assertThat(statusFor("spiffe://test/node/n2")).containsExactly("PERMISSION_DENIED", "403", "403");
+        assertThat(List.of(
+                        statusFor(),
+                        statusFor("operator:root"),
+                        statusFor("spiffe://test/shop/a", "spiffe://test/shop/b")))
+                .containsOnly(List.of("UNAUTHENTICATED", "401", "401"));
+    }
+
+    @Test
+    @Order(4)
+    void aNodeThatGetsASnapshotHasGrantsAndHistoryAndTheAuditIsWhereTheCallWas() throws Exception {
+        nodes.stop("n3");
+        soon(() -> root.grant("n1", grant("late", rule(Verb.REGISTER, "payments"))));
+        root.showing(token("late")).ok("POST", "n1", "/register", PAYMENTS);
+        String large = PAYMENTS.replace("payments", "large")
+                .replace("}", ", \"metadata\": {\"a\": \"" + "x".repeat(8_000) + "\"}}");
+        for (int i = 0; i < 600; i++) { // the first segment fills, then snapshots leave it behind
+            root.ok("POST", "n1", "/register", large);
+        }
+        nodes.start("n3");
+        awaitAgreement();
+
+        assertThat(logged()).contains("Installed a snapshot");
+        JsonNode deed =
+                root
+                        .ok("GET", "n3", "/v1/namespaces/default/services/payments/history", "")
+                        .findParents("caller")
+                        .stream()
+                        .filter(each -> each.path("caller").asText().equals("token:late"))
+                        .findAny()
+                        .orElseThrow();
+        assertThat(Instant.ofEpochMilli(deed.path("wall_millis").asLong()))
+                .isBetween(Instant.now().minusSeconds(3_600), Instant.now());
+        root.showing(token("late")).ok("POST", "n3", "/register", PAYMENTS);
+        soon(() -> assertThat(directory.resolve("audit-n1"))
+                .content()
+                .containsOnlyOnce("\"who\":\"token:late\"")
+                .contains(
+                        "\"from\":\"127.0.0.1\",\"what\":\"register default/payments/10.0.0.7:1\",\"outcome\":\"OK\",\"revision\":"
+                                + deed.path("revision").asLong() + '}',
+                        "\"outcome\":\"UNAUTHENTICATED\""));
+    }
+
+    @Test
+    @Order(5)
+    void aRestoredClusterIsClosedWhateverItsConfiguration() throws Exception {
+        Path backup = directory.resolve("backup");
+        try (OutputStream out = Files.newOutputStream(backup)) {
+            var parts = nodes.admin("n1")
+                    .withInterceptors(Gates.showing(token("root")))
+                    .backup(BackupRequest.getDefaultInstance());
+            while (parts.hasNext()) {
+                parts.next().getContent().writeTo(out);
+            }
+        }
+        Files.writeString(
+                directory.resolve("answers"),
+                root.send("GET", "n1", "/metrics", "").body()
+                        + root.send("POST", "n1", "/v1/grants:revoke", "{\"who\": \"" + token("pay") + "\"}")
+                                .body()
+                        + root.showing(token("pay") + ' ' + token("pay"))
+                                .send("POST", "n1", "/register", PAYMENTS)
+                                .body());
+        nodes.ids().forEach(nodes::stop);
+
+        try (NodesInOneJvm restored =
+                new NodesInOneJvm(1, directory.resolve("restored"), "", "restored", Optional.of(backup))) {
+            NodesHttp anybody = new NodesHttp(restored);
+            soon(() -> anybody.showing(token("pay")).ok("POST", "n1", "/register", PAYMENTS));
+            assertThat(anybody.status("POST", "n1", "/register", PAYMENTS)).isEqualTo(401);
+        }
+    }
+
+    @Test
+    @Order(6)
+    void noSecretIsInAnyLogSnapshotBackupOrAnswer() throws IOException {
+        Files.writeString(directory.resolve("log"), logged());
+        List<String> secrets =
+                Stream.of("root", "pay", "late", "n1").map(TokenText::hash).toList();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(secrets)
+                        .as("%s", file)
+                        .noneMatch(Files.readString(file, StandardCharsets.ISO_8859_1)::contains);
+            }
+        }
+    }
+
+    /** What becomes of a call with a certificate of these names, by gRPC and by both versions of HTTP. */
+    private List<String> statusFor(String... uris) throws Exception {
+        Visitor visitor = new Visitor(authority.issue(Authority.request(uris)), authority);
+        ManagedChannel channel = visitor.channel(nodes.port("n2", Port.GRPC));
+        Throwable thrown = catchThrowable(
+                () -> AdminServiceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance()));
+        channel.shutdownNow();
+        List<String> said = new ArrayList<>(List.of(
+                thrown == null
+                        ? "OK"
+                        : io.grpc.Status.fromThrowable(thrown).getCode().name()));
+        URI status = URI.create(nodes.http("n2").replace("http", "https") + "/v1/status");
+        for (HttpClient.Version version : HttpClient.Version.values()) {
+            said.add(Integer.toString(visitor.http(version)
+                    .send(HttpRequest.newBuilder(status).build(), BodyHandlers.discarding())
+                    .statusCode()));
+        }
+        return said;
+    }
+
+    /** Until all have compared their digests beyond what is in the log now. Writes make the entries that it takes. */
+    private void awaitAgreement() throws Exception {
+        long index = root.ok("GET", "n1", "/v1/status", "").path("commit_index").asLong();
+        soon(() -> {
+            for (String id : nodes.ids()) {
+                root.ok("POST", id, "/register", PAYMENTS.replace("payments", "other"));
+                assertThat(root.ok("GET", id, "/v1/status", "")
+                                .path("agreed_index")
+                                .asLong())
+                        .isGreaterThanOrEqualTo(index);
+            }
+        });
+    }
+
+    private String logged() {
+        synchronized (log) {
+            return log.list.stream().map(ILoggingEvent::getFormattedMessage).collect(Collectors.joining("\n"));
+        }
+    }
+
+    private static void soon(ThrowingRunnable assertion) {
+        await().pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(assertion);
+    }
+}

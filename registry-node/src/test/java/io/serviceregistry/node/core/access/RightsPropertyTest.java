@@ -1,0 +1,87 @@
+package io.serviceregistry.node.core.access;
+
+import static io.serviceregistry.node.testkit.Gates.ADDRESS;
+import static io.serviceregistry.node.testkit.Gates.grant;
+import static io.serviceregistry.node.testkit.Gates.rule;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.testkit.Seeds;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
+
+/** Rights against a reference that is too short to be wrong. */
+class RightsPropertyTest {
+    private static final List<String> NAMES = List.of("", "f", "foo", "Foo", "foobar", "föö", "bar");
+    private static final List<String> CALLERS =
+            List.of("jwt:foo", "jwt:foo:bar", "jwt:foobar", "spiffe://p/ci", "spiffe://p/ci/a", "spiffe://p/cinema/a");
+    private static final List<String> GRANTED = Stream.concat(
+                    CALLERS.stream(), Stream.of("anonymous", "jwt:*", "jwt:foo:*", "spiffe://p/ci/*", "spiffe://q/*"))
+            .toList();
+
+    @Test
+    void theyAreTheUnionOfTheRulesOfAllHisNames() {
+        Seeds.check(RightsPropertyTest.class, 20, seed -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            Set<Boolean> answers = new TreeSet<>();
+            for (int i = 0; i < 500; i++) {
+                Access access = access(random);
+                List<String> names = Stream.generate(() -> oneOf(CALLERS, random))
+                        .limit(random.nextInt(3))
+                        .toList();
+                Verb verb = oneOf(List.of(Verb.values()), random);
+                ServiceKey service = new ServiceKey(oneOf(NAMES, random), oneOf(NAMES, random));
+
+                boolean allowed = access.rightsOf(new Identity(names, "", "", ADDRESS))
+                        .orElseThrow()
+                        .allow(Need.of(verb, service));
+
+                assertThat(allowed)
+                        .as("%s %s %s in %s", names, verb, service, access)
+                        .isEqualTo(reference(access, names, verb, service));
+                answers.add(allowed);
+            }
+            assertThat(answers).hasSize(2);
+        });
+    }
+
+    private static boolean reference(Access access, List<String> names, Verb verb, ServiceKey service) {
+        return access.grants().values().stream()
+                .filter(grant ->
+                        grant.who().equals("anonymous") || names.stream().anyMatch(name -> fits(grant.who(), name)))
+                .flatMap(grant -> grant.rules().stream())
+                .anyMatch(rule -> rule.verbs().contains(verb)
+                        && fits(rule.namespace(), service.namespace())
+                        && fits(rule.service(), service.service()));
+    }
+
+    private static boolean fits(String pattern, String name) {
+        return name.matches(pattern.replace("*", ".*"));
+    }
+
+    private static Access access(SplittableRandom random) {
+        TreePMap<String, Grant> grants = TreePMap.empty();
+        for (int i = 0; i < 6; i++) {
+            String who = oneOf(GRANTED, random);
+            List<Rule> rules = Stream.generate(() ->
+                            new Rule(List.of(oneOf(List.of(Verb.values()), random)), pattern(random), pattern(random)))
+                    .limit(random.nextInt(20))
+                    .toList();
+            grants = grants.plus(who, new Grant(who, rules, "", Grant.NEVER, ""));
+        }
+        return new Access(true, 1, grants);
+    }
+
+    private static String pattern(SplittableRandom random) {
+        return oneOf(NAMES, random) + (random.nextBoolean() ? "*" : "");
+    }
+
+    private static <T> T oneOf(List<T> values, SplittableRandom random) {
+        return values.get(random.nextInt(values.size()));
+    }
+}
