@@ -156,10 +156,10 @@ budget:
 
 # A line of JSON for each change that a caller asks this node for.
 audit:
-  # Without a file the lines go to the node's log, while the registry is closed.
+  # Without a file the lines go to audit.log in the data directory, while the registry is closed.
   file: ""
   # At this size the file becomes FILE.1, in place of the former one.
-  max-size: 256MB               # 16KB..1024GB
+  max-size: 64MB                # 16KB..1024GB
 
 # How long each step of stopping may take, one after the other.
 stop:

@@ -5,8 +5,6 @@
     <appender-ref ref="OUT"/>
   </root>
   <logger name="io.serviceregistry" level="${registry.log.level:-INFO}"/>
-  <!-- The audit log, where it has no file: whatever log.level says. -->
-  <logger name="io.serviceregistry.node.auth.AuditLog" level="INFO"/>
   <!-- Ratis tells of a peer that is down many times a second; what an operator needs of it, the node says itself. -->
   <logger name="org.apache.ratis" level="ERROR"/>
   <logger name="org.apache.ratis.server.impl.LeaderElection" level="WARN"/>

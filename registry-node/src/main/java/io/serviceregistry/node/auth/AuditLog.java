@@ -62,15 +62,17 @@ public final class AuditLog {
         this.config = config;
         this.clock = clock;
         try {
-            write(List.of());
+            if (config.always()) {
+                write(List.of());
+            }
         } catch (IOException e) {
             throw new StartException(ExitCode.CONFIG, why(e));
         }
     }
 
-    /** True when lines have a file of their own. */
-    public boolean hasFile() {
-        return config.file().isPresent();
+    /** True when an open registry is audited too. */
+    public boolean isAlwaysOn() {
+        return config.always();
     }
 
     /** Adds what a call came to. */
@@ -115,13 +117,7 @@ public final class AuditLog {
     }
 
     private void write(List<Line> lines) throws IOException {
-        if (config.file().isEmpty()) {
-            for (Line line : lines) {
-                LOG.info("{}", json(line));
-            }
-            return;
-        }
-        try (Writer out = open(config.file().get())) {
+        try (Writer out = open(config.file())) {
             for (Line line : lines) {
                 out.append(json(line)).append('\n');
             }
@@ -157,7 +153,6 @@ public final class AuditLog {
     }
 
     private String why(IOException e) {
-        return AuditConfig.FILE + ": " + config.file().map(Path::toString).orElse("") + " cannot be written (" + e
-                + ')';
+        return AuditConfig.FILE + ": " + config.file() + " cannot be written (" + e + ')';
     }
 }

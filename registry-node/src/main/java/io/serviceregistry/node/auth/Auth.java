@@ -67,8 +67,7 @@ public record Auth(
         long reloadMillis = reloadEvery.toMillis();
         files.scheduleWithFixedDelay(operators::reload, reloadMillis, reloadMillis, TimeUnit.MILLISECONDS);
         files.scheduleWithFixedDelay(this::sweep, SWEEP_EVERY_SECONDS, SWEEP_EVERY_SECONDS, TimeUnit.SECONDS);
-        issuerKeys.ifPresent(
-                keys -> issuer.scheduleWithFixedDelay(keys::reload, 0, reloadMillis, TimeUnit.MILLISECONDS));
+        issuerKeys.ifPresent(keys -> issuer.scheduleWithFixedDelay(keys::reload, 0, 1, TimeUnit.SECONDS));
         auditor.scheduleWithFixedDelay(audit::flush, FLUSH_EVERY_MILLIS, FLUSH_EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class IssuerKeys {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
     private static final long FETCH_EVERY_NANOS = Duration.ofMinutes(5).toNanos();
+    private static final long FRESH_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int MAX_BYTES = 1 << 20;
 
@@ -31,7 +32,7 @@ public final class IssuerKeys {
     private final Clock clock;
     private volatile Optional<List<JWK>> keys = Optional.empty();
     private volatile boolean wanted = true;
-    private long fetchedAtNanos;
+    private volatile long fetchedAtNanos;
     private boolean failing;
 
     IssuerKeys(JwtConfig config, Clock clock) throws StartException {
@@ -46,7 +47,7 @@ public final class IssuerKeys {
         }
     }
 
-    /** Reads a file each time; asks an issuer every five minutes, and after a key was missed. Blocks. */
+    /** Once a second. Reads a file each time; asks an issuer every five minutes, and after a key was missed. Blocks. */
     public void reload() {
         if (!config.keysAreAFile()
                 && !wanted
@@ -70,9 +71,10 @@ public final class IssuerKeys {
         return keys;
     }
 
-    /** A JWT was signed by a key that is not here: the issuer may have a new one. */
-    void missed() {
+    /** A JWT names a key that is not here; true when the keys are old enough for the issuer to have a new one. */
+    boolean missed() {
         wanted = true;
+        return clock.monotonicNanos() - fetchedAtNanos > FRESH_NANOS;
     }
 
     private void fetch() throws IOException, ParseException {

@@ -58,8 +58,11 @@ final class Jwts {
     private static final class WrongException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        WrongException(String why) {
+        private final boolean ofThisNode;
+
+        WrongException(String why, boolean ofThisNode) {
             super(why, null, false, false);
+            this.ofThisNode = ofThisNode;
         }
     }
 
@@ -92,7 +95,7 @@ final class Jwts {
             }
             return proof(checked, address);
         } catch (WrongException e) {
-            return Proof.flawed(address, "the JWT " + e.getMessage());
+            return Proof.flawed(address, new Proof.Flaw("the JWT " + e.getMessage(), e.ofThisNode));
         } catch (OverBudgetException e) {
             throw e;
         } catch (ParseException | JOSEException | RuntimeException e) { // the library throws the last at odd headers
@@ -155,13 +158,15 @@ final class Jwts {
                 }
             }
         }
-        keys.missed();
-        throw new WrongException("is not signed by a key in auth.jwt-keys");
+        // With an id, a key that fits is the one that was meant: the signature is wrong.
+        boolean forged = jwt.getHeader().getKeyID() != null
+                && keys.current().orElse(List.of()).stream().anyMatch(fitting::matches);
+        throw new WrongException("is not signed by a key in auth.jwt-keys", !forged && keys.missed());
     }
 
     private static void require(boolean holds, String otherwise) throws WrongException {
         if (!holds) {
-            throw new WrongException(otherwise);
+            throw new WrongException(otherwise, false);
         }
     }
 }

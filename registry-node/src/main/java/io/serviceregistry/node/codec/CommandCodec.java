@@ -152,7 +152,7 @@ public final class CommandCodec {
             }
             leaseIds[i] = leaseId;
         }
-        return new RenewLeases(leaseIds);
+        return new RenewLeases(leaseIds, proto.getRightsBefore());
     }
 
     private static UpdateInstance update(io.serviceregistry.proto.log.v1.UpdateInstance proto) {
@@ -299,7 +299,7 @@ public final class CommandCodec {
                 renew.addLeaseIdDeltas(leaseId - former);
                 former = leaseId;
             }
-            return proto.setRenew(renew);
+            return proto.setRenew(renew.setRightsBefore(command.rightsBefore()));
         }
 
         @Override

@@ -6,13 +6,20 @@ import java.util.Optional;
 /**
  * Where a node says who changed what.
  *
- * @param file without one the lines go to the node's log, while the registry is closed
+ * @param file never the node's log: callers decide how much is written, and a full pipe would hold up every thread that logs
+ * @param always false when lines are written only while the registry is closed
  * @param maxBytes at this size the file becomes {@code FILE.1}
  */
-public record AuditConfig(Optional<Path> file, long maxBytes) {
+public record AuditConfig(Path file, boolean always, long maxBytes) {
     public static final String FILE = "audit.file";
 
     public AuditConfig {
         Range.checkSize("audit.max-size", maxBytes, "16KB", "1024GB");
+    }
+
+    static AuditConfig read(ConfigValues values, Path dataDir) {
+        Optional<Path> named = values.findFile(FILE);
+        return new AuditConfig(
+                named.orElse(dataDir.resolve("audit.log")), named.isPresent(), values.size("audit.max-size"));
     }
 }

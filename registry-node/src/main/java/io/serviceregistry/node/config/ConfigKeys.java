@@ -87,7 +87,7 @@ final class ConfigKeys {
         keys.put("budget.renewals", "200000");
         keys.put("budget.watches", "20000");
         keys.put(AuditConfig.FILE, "");
-        keys.put("audit.max-size", "256MB");
+        keys.put("audit.max-size", "64MB");
         keys.put("stop.drain", "5s");
         keys.put("stop.leadership", "3s");
         keys.put("stop.close", "10s");

@@ -202,7 +202,7 @@ public final class NodeConfigLoader {
                         values.number("budget.writes"),
                         values.number("budget.renewals"),
                         values.number("budget.watches")),
-                new AuditConfig(values.findFile(AuditConfig.FILE), values.size("audit.max-size")),
+                AuditConfig.read(values, dataDir),
                 new StopConfig(
                         values.duration("stop.drain"),
                         values.duration("stop.leadership"),

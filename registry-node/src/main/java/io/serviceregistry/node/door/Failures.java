@@ -235,6 +235,7 @@ public final class Failures {
             case OVERRIDE_NOT_FOUND -> "there is no such override";
             case UNAUTHENTICATED -> "the token is wrong, revoked or expired";
             case PERMISSION_DENIED -> "the caller lacks the right";
+            case PERMISSION_CHANGED -> "rights have changed";
             case GRANT_NOT_FOUND -> "there is no such grant or token";
             case TOKEN_EXISTS -> "another token has this name: revoke it, or choose another name";
             case TOO_MANY_GRANTS -> "there are " + rejected.detail() + " grants already";
@@ -267,6 +268,7 @@ public final class Failures {
                     SERVICE_NOT_HELD,
                     UNAUTHENTICATED,
                     PERMISSION_DENIED,
+                    PERMISSION_CHANGED,
                     GRANT_NOT_FOUND,
                     TOKEN_EXISTS -> "";
         };

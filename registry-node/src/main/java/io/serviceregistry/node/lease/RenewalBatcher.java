@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 
 /**
  * Gathers the renewals that reach this node: one command per tick holds all of them, whatever connection they came by.
@@ -28,7 +30,7 @@ public final class RenewalBatcher {
 
     private static final Duration BUDGET = Duration.ofSeconds(1);
 
-    private record Waiter(long[] leaseIds, CompletableFuture<Result> done) {}
+    private record Waiter(long[] leaseIds, long rightsBefore, CompletableFuture<Result> done) {}
 
     private final Writes writes;
     private final Object lock = new Object();
@@ -50,6 +52,11 @@ public final class RenewalBatcher {
      * @return completes with {@link Renewed}, whose lists name only these leases, or exceptionally like {@link Writes}
      */
     public CompletableFuture<Result> renew(long[] leaseIds) {
+        return renew(leaseIds, RenewLeases.ANY_RIGHTS);
+    }
+
+    /** The same, unless rights have changed: see {@link RenewLeases#rightsBefore}. */
+    public CompletableFuture<Result> renew(long[] leaseIds, long rightsBefore) {
         if (leaseIds.length > RenewLeases.MAX_LEASES) {
             // Here, to its caller: in the tick it would fail everybody's renewals.
             throw new IllegalArgumentException(
@@ -62,7 +69,7 @@ public final class RenewalBatcher {
                 done.completeExceptionally(new NotProposedException(Reason.OVERLOADED));
                 return done;
             }
-            waiting.add(new Waiter(leaseIds, done));
+            waiting.add(new Waiter(leaseIds, rightsBefore, done));
             waitingLeases += leaseIds.length;
         }
         return done;
@@ -76,6 +83,13 @@ public final class RenewalBatcher {
             waiting = new ArrayList<>();
             waitingLeases = 0;
         }
+        gathered.stream()
+                .collect(Collectors.groupingBy(Waiter::rightsBefore, TreeMap::new, Collectors.toList()))
+                .values()
+                .forEach(this::writeInParts);
+    }
+
+    private void writeInParts(List<Waiter> gathered) {
         int from = 0;
         while (from < gathered.size()) {
             int to = from;
@@ -114,7 +128,8 @@ public final class RenewalBatcher {
             System.arraycopy(waiter.leaseIds(), 0, leaseIds, at, waiter.leaseIds().length);
             at += waiter.leaseIds().length;
         }
-        RenewLeases command = new RenewLeases(sortedDistinct(leaseIds));
+        RenewLeases command =
+                new RenewLeases(sortedDistinct(leaseIds), waiters.get(0).rightsBefore());
         renewals.add(size);
         batches.increment();
         var unused = writes.submit(Lane.RENEWAL, LoggedCommand.internal(command), BUDGET)

@@ -170,9 +170,8 @@ public final class Administration {
     private CompletableFuture<Void> manage(
             Caller caller, String what, String otherwise, Supplier<CompletableFuture<Void>> change) {
         Pass pass = admission.admit(caller, Action.MANAGE, Need.of(Verb.OPERATE, Scope.EVERYTHING));
-        CompletableFuture<Void> changed = admission
-                .judgeLinearizably(pass, caller.budget())
-                .thenCompose(allowed -> within(caller, otherwise, change.get()));
+        CompletableFuture<Void> changed =
+                admission.judgeLinearizably(pass).thenCompose(allowed -> within(caller, otherwise, change.get()));
         return admission.audit(pass, () -> what).of(changed, done -> OptionalLong.empty());
     }
 

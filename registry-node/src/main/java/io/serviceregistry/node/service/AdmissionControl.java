@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -25,11 +26,15 @@ public final class AdmissionControl {
     /** For calls that need no majority: without one they are refused after this time. */
     private static final Duration CONFIRM_WITHIN = Duration.ofSeconds(1);
 
+    /** Calls that this node's state refuses, and that wait to hear the leader. Each may hold a command. */
+    static final int MAX_IN_DOUBT = 2_000;
+
     private final Readiness readiness;
     private final Auth auth;
     private final Views views;
     private final ReadBarrier barrier;
     private final BiConsumer<Caller, Action> witness;
+    private final Semaphore inDoubt = new Semaphore(MAX_IN_DOUBT);
     private final LongAdder anonymousCalls = new LongAdder();
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
 
@@ -88,7 +93,7 @@ public final class AdmissionControl {
         if (pass.isAllowedBy(view)) {
             return CompletableFuture.completedFuture(pass.require(view));
         }
-        return barrier.await(pass.caller().within(CONFIRM_WITHIN)).handle((confirmed, failure) -> {
+        return confirmedView(pass, pass.caller().within(CONFIRM_WITHIN)).handle((confirmed, failure) -> {
             if (failure != null) {
                 requireServing();
             }
@@ -100,22 +105,40 @@ public final class AdmissionControl {
     CompletableFuture<?> judgeBeforeTheLog(Pass pass) {
         return pass.isAllowedBy(views.current())
                 ? CompletableFuture.completedFuture(null)
-                : barrier.await(pass.caller().budget()).thenApply(pass::require);
+                : confirmedView(pass, pass.caller().budget()).thenApply(pass::require);
     }
 
-    /** Judges a change that apply does not: by a linearizable view, wherever a revocation could matter. */
-    CompletableFuture<ReadView> judgeLinearizably(Pass pass, Duration within) {
+    /** Judges a change of members, which the leader alone takes: by a linearizable view, wherever a revocation could matter. */
+    CompletableFuture<ReadView> judgeLinearizably(Pass pass) {
         CatalogView view = views.current();
         boolean beyondDoubt =
                 pass.identity().isOperator() || (!auth.inForce(view).closed() && pass.isAllowedBy(view));
-        return (beyondDoubt ? CompletableFuture.completedFuture(view) : barrier.await(within))
+        return (beyondDoubt
+                        ? CompletableFuture.completedFuture(view)
+                        : confirmedView(pass, pass.caller().budget()))
                 .thenApply(found -> ReadView.of(found, pass));
+    }
+
+    /** What this node has. */
+    CatalogView view() {
+        return views.current();
+    }
+
+    /** A linearizable view. Strangers have only so many places to wait for one, and take none from callers that are known here. */
+    CompletableFuture<CatalogView> confirmedView(Pass pass, Duration within) {
+        if (pass.isAllowedBy(views.current())) {
+            return barrier.await(within);
+        }
+        return inDoubt.tryAcquire()
+                ? barrier.await(within).whenComplete((view, failure) -> inDoubt.release())
+                : CompletableFuture.failedFuture(new TooManyWaitingException(MAX_IN_DOUBT));
     }
 
     /** The audit line of a change that begins now. */
     Audit audit(Pass pass, Supplier<String> what) {
-        boolean wanted =
-                auth.audit().hasFile() || auth.inForce(views.current()).closed() || pass.action() == Action.GRANT;
+        boolean wanted = auth.audit().isAlwaysOn()
+                || auth.inForce(views.current()).closed()
+                || (pass.action() == Action.GRANT && pass.isNoted(views.current()));
         return new Audit(wanted ? Optional.of(auth.audit()) : Optional.empty(), pass.identity(), what);
     }
 

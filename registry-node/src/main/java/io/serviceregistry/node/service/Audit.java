@@ -41,6 +41,8 @@ record Audit(Optional<AuditLog> log, Identity caller, Supplier<String> what) {
             lines.addRefusal(caller, what.get(), denied.reason().name());
         } else if (failure instanceof NoQuorumException) {
             lines.addRefusal(caller, what.get(), "NO_QUORUM");
+        } else if (failure instanceof TooManyWaitingException) {
+            lines.addRefusal(caller, what.get(), "OVERLOADED");
         } else if (failure instanceof RejectedException rejected) {
             lines.add(
                     caller,

@@ -15,7 +15,6 @@ import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.replication.Lane;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,9 +31,6 @@ public final class Registrations {
     /** The most leases in one request to renew. */
     public static final int MAX_RENEWALS = 10_000;
 
-    /** After this a holder is better off at another node. */
-    private static final Duration JUDGE_WITHIN = Duration.ofSeconds(1);
-
     /** A granted registration. */
     public record Registered(Position position, long leaseId, long ttlMillis) {}
 
@@ -45,12 +41,12 @@ public final class Registrations {
     public record Renewed(Position position, Outcome.Renewed exceptions, List<Long> denied) {}
 
     private final Submissions submissions;
-    private final Renewals renewals;
+    private final JudgedRenewals renewals;
     private final AdmissionControl admission;
 
     public Registrations(Submissions submissions, Renewals renewals, AdmissionControl admission) {
         this.submissions = submissions;
-        this.renewals = renewals;
+        this.renewals = new JudgedRenewals(renewals, admission);
         this.admission = admission;
     }
 
@@ -84,19 +80,7 @@ public final class Registrations {
     public CompletableFuture<Renewed> renew(Caller caller, long[] leaseIds) {
         long[] sorted = sortedDifferent(leaseIds);
         Pass pass = admission.admit(caller, Action.RENEW, Need.of(Verb.REGISTER, Scope.SOMETHING));
-        // Renewals of all callers go into the log as one command, which names none of them.
-        return admission
-                .judgeLinearizably(pass, JUDGE_WITHIN)
-                .thenCompose(from -> renew(RenewalRights.of(pass, from, sorted)));
-    }
-
-    private CompletableFuture<Renewed> renew(RenewalRights leases) {
-        return Submissions.accepted(renewals.renew(leases.allowed())).thenApply(result -> {
-            if (result.outcome() instanceof Outcome.Renewed renewed) {
-                return new Renewed(result.position(), renewed, leases.denied());
-            }
-            throw unexpected(result);
-        });
+        return renewals.renew(pass, sorted);
     }
 
     /** Changes an instance. */
@@ -159,7 +143,7 @@ public final class Registrations {
         throw unexpected(result);
     }
 
-    private static IllegalStateException unexpected(Result result) {
+    static IllegalStateException unexpected(Result result) {
         return new IllegalStateException("outcome: " + result.outcome() + " (expected: that of the command submitted)");
     }
 }

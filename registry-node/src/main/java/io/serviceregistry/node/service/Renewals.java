@@ -9,7 +9,8 @@ public interface Renewals {
      * Renews leases.
      *
      * @param leaseIds ascending and different; given away
+     * @param rightsBefore as in {@code RenewLeases}
      * @return completes with {@code Outcome.Renewed}, whose lists name only these leases, or exceptionally as a write does
      */
-    CompletableFuture<Result> renew(long[] leaseIds);
+    CompletableFuture<Result> renew(long[] leaseIds, long rightsBefore);
 }

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -26,7 +25,7 @@ class AuditLogTest {
 
     AuditLogTest(@TempDir Path directory) throws StartException {
         file = directory.resolve("audit");
-        log = new AuditLog(new AuditConfig(Optional.of(file), 16 << 10), new ManualClock());
+        log = new AuditLog(new AuditConfig(file, true, 16 << 10), new ManualClock());
     }
 
     @Test

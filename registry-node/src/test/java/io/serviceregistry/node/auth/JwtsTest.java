@@ -121,7 +121,10 @@ class JwtsTest {
         Proof old = prove(signed(GOOD));
         JWK next = new RSAKeyGenerator(2048).keyID("next").generate();
         String jwt = signed(GOOD, next, JWSAlgorithm.RS256);
-        assertThat(prove(jwt).flaw()).isPresent();
+        clock.advance(Duration.ofMinutes(1));
+        assertThat(prove(jwt).flaw().orElseThrow().ofThisNode())
+                .as("worth another try")
+                .isTrue();
 
         published = "<html>away</html>";
         reload();

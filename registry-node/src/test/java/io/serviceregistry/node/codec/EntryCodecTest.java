@@ -103,7 +103,7 @@ class EntryCodecTest {
 
     @Test
     void theHeaderOfAnEntryIsBounded() {
-        assertThat(EntryCodec.encode(new Entry(-1, -1, List.of()))).hasSize(EntryCodec.MAX_HEADER_BYTES);
+        assertThat(EntryCodec.encode(new Entry(-1, -1, List.of(), -1))).hasSize(EntryCodec.MAX_HEADER_BYTES);
     }
 
     @Test

@@ -252,6 +252,7 @@ class GoldenFormatTest {
                 List.of(
                         Gates.by(caller, new SetGrant("token:shop", List.of(Rule.EVERYTHING), "why", 1_000L, "abcd")),
                         Gates.by(caller, new RevokeGrant("token:shop")),
+                        LoggedCommand.internal(new RenewLeases(new long[] {5}, 9_001)),
                         LoggedCommand.internal(new SetClosed(true))),
                 1_800_000_000_000L);
     }

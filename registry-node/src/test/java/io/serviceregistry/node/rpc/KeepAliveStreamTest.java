@@ -179,7 +179,7 @@ class KeepAliveStreamTest {
                 log, log.views(), new RequestIdentity("n1", new SplittableRandom(1), log.views()), admission);
         Registrations registrations = new Registrations(
                 submissions,
-                leaseIds -> {
+                (leaseIds, rightsBefore) -> {
                     renewals.add(new CompletableFuture<>());
                     return renewals.get(renewals.size() - 1);
                 },

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.serviceregistry.node.config.BudgetConfig;
 import io.serviceregistry.node.core.access.Rule;
 import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.RevokeGrant;
 import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.command.SetGrant;
@@ -144,10 +145,28 @@ class RightsDoorTest {
     }
 
     @Test
-    void aNodeThatLagsRenewsNothingForARevokedTokenAndTakesANewOne() {
-        door.beforeBarrier = () -> door.operate(new RevokeGrant("token:pay"));
-        assertThatThrownBy(() -> renew(PAY, 2L)).hasMessageStartingWith("UNAUTHENTICATED");
+    void aRenewalWaitsForNoReaderWhileRightsStay() {
+        door.barrier = CompletableFuture.failedFuture(new NoQuorumException("busy"));
 
+        assertThat(renew(PAY, 2L)).containsExactly(RenewalStatus.RENEWAL_STATUS_RENEWED);
+    }
+
+    @Test
+    void aNodeThatLagsRenewsByTheRightsAndLeasesOfTheLog() {
+        unheard(grant("other"));
+        assertThat(renew(PAY, 2L)).containsExactly(RenewalStatus.RENEWAL_STATUS_RENEWED);
+
+        door.beforeBarrier = () -> door.operate(Fixtures.register("orders/new"));
+        assertThatThrownBy(() -> renew(PAY, 5L)).hasMessageStartingWith("PERMISSION_DENIED");
+
+        unheard(new RevokeGrant("token:pay"));
+        assertThatThrownBy(() -> renew(PAY, 2L)).hasMessageStartingWith("UNAUTHENTICATED");
+        assertThat(door.log.views().current().findLease(2).orElseThrow().renewals())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aNodeThatLagsTakesANewToken() {
         door.beforeBarrier = () -> door.operate(grant("reads", Rule.EVERYTHING));
         assertThat(discover(token("reads"), "orders").getTotal()).isEqualTo(1);
 
@@ -157,9 +176,7 @@ class RightsDoorTest {
 
     @Test
     void aNodeThatLagsVouchesForNoRevokedToken() {
-        CatalogView before = door.log.views().current();
-        door.operate(new RevokeGrant("token:pay"));
-        door.log.views().publish(before);
+        unheard(new RevokeGrant("token:pay"));
 
         assertThatThrownBy(() -> deregister(PAY))
                 .hasMessageEndingWith("UNAUTHENTICATED: token:pay is wrong, revoked or expired");
@@ -265,6 +282,13 @@ class RightsDoorTest {
         assertThat(newest.getEntries(0).toString()).contains("DEREGISTERED", "token:pay", "127.0.0.1");
         assertThat(oldest.toString()).contains("operator:root").doesNotContain("next_page_token");
         assertThat(last.toString()).contains("token:root").doesNotContain("next_page_token", hash("root"));
+    }
+
+    /** In the log, and not yet in this node's view. */
+    private void unheard(Command command) {
+        CatalogView before = door.log.views().current();
+        door.operate(command);
+        door.log.views().publish(before);
     }
 
     private AccessServiceGrpc.AccessServiceBlockingStub access() {

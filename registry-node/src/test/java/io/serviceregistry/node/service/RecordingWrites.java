@@ -46,8 +46,9 @@ public final class RecordingWrites implements Writes, Renewals {
     }
 
     @Override
-    public CompletableFuture<Result> renew(long[] leaseIds) {
-        return submit(Lane.RENEWAL, LoggedCommand.internal(new RenewLeases(leaseIds)), Duration.ofSeconds(1));
+    public CompletableFuture<Result> renew(long[] leaseIds, long rightsBefore) {
+        return submit(
+                Lane.RENEWAL, LoggedCommand.internal(new RenewLeases(leaseIds, rightsBefore)), Duration.ofSeconds(1));
     }
 
     /** From now on every write fails. */

@@ -3,6 +3,7 @@ package io.serviceregistry.node.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Rejection;
@@ -10,10 +11,12 @@ import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.Gates;
+import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +25,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SubmissionsTest {
@@ -127,6 +132,25 @@ class SubmissionsTest {
                         NotServingException.class,
                         e -> assertThat(e.reason()).isEqualTo(NotServingException.Reason.STOPPING));
         assertThat(log.submitted()).isEmpty();
+    }
+
+    @Test
+    void onlySoManyStrangersWaitForTheLeadersWord() {
+        CompletableFuture<CatalogView> word = new CompletableFuture<>();
+        AdmissionControl gate = new AdmissionControl(
+                readiness,
+                Gates.auth(Gates.OPEN, Gates.NO_BUDGETS, new ManualClock()),
+                log.views(),
+                budget -> word,
+                (caller, action) -> {});
+        Supplier<CompletableFuture<?>> stranger =
+                () -> gate.judgeBeforeTheLog(gate.admit(CALLER, Action.GRANT, Need.TO_GRANT));
+
+        assertThat(Stream.generate(stranger).limit(AdmissionControl.MAX_IN_DOUBT))
+                .noneMatch(CompletableFuture::isDone);
+        assertThatThrownBy(() -> stranger.get().getNow(null)).hasCauseInstanceOf(TooManyWaitingException.class);
+        word.complete(log.views().current());
+        assertThatThrownBy(() -> stranger.get().getNow(null)).hasCauseInstanceOf(DeniedException.class);
     }
 
     private void submit(String path) {

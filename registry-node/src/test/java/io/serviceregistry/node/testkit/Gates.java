@@ -23,6 +23,7 @@ import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.node.service.Readiness;
 import io.serviceregistry.node.time.Clock;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,7 @@ public final class Gates {
     public static final String ADDRESS = "10.0.0.9";
     public static final AuthConfig OPEN = new AuthConfig(false, Optional.empty(), Optional.empty());
     public static final BudgetConfig NO_BUDGETS = new BudgetConfig(0, 0, 0, 0);
-    public static final AuditConfig NO_AUDIT_FILE = new AuditConfig(Optional.empty(), 1 << 20);
+    public static final AuditConfig NO_AUDIT_FILE = new AuditConfig(Path.of("never-flushed"), false, 1 << 20);
 
     private Gates() {}
 

@@ -30,6 +30,8 @@ public enum Rejection {
     UNAUTHENTICATED(32),
     /** Detail: as of {@link #UNAUTHENTICATED}. */
     PERMISSION_DENIED(33),
+    /** Of renewals, which their node then judges again. */
+    PERMISSION_CHANGED(34),
     GRANT_NOT_FOUND(35),
     TOKEN_EXISTS(36),
     /** Detail: the limit. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.command;
 
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import java.util.Arrays;
 
@@ -12,10 +13,19 @@ public final class RenewLeases implements Command {
     /** With differences of up to five bytes each, keeps the command at half of the 1 MB entry limit. */
     public static final int MAX_LEASES = 100_000;
 
+    /** For {@link #rightsBefore}: whatever the rights are. */
+    public static final long ANY_RIGHTS = 0;
+
     private final long[] leaseIds;
+    private final long rightsBefore;
 
     /** Renews the given leases, ascending and different; the array is the command's own from now on. */
     public RenewLeases(long[] leaseIds) {
+        this(leaseIds, ANY_RIGHTS);
+    }
+
+    /** The same, unless rights have changed. */
+    public RenewLeases(long[] leaseIds, long rightsBefore) {
         if (leaseIds.length > MAX_LEASES) {
             throw new IllegalArgumentException("leaseIds.length: " + leaseIds.length + " (expected: <= 100000)");
         }
@@ -26,6 +36,20 @@ public final class RenewLeases implements Command {
             }
         }
         this.leaseIds = leaseIds;
+        this.rightsBefore = rightsBefore;
+    }
+
+    /**
+     * The command names no callers: their node has judged them, by rights that changed last before this revision. Apply refuses it when they
+     * have changed since.
+     */
+    public long rightsBefore() {
+        return rightsBefore;
+    }
+
+    @Override
+    public int requiredLevel() {
+        return rightsBefore == ANY_RIGHTS ? FeatureLevel.FIRST : FeatureLevel.RIGHTS;
     }
 
     /** How many leases. */
@@ -49,11 +73,16 @@ public final class RenewLeases implements Command {
         for (long leaseId : leaseIds) {
             fingerprint.add(leaseId);
         }
+        if (rightsBefore != ANY_RIGHTS) {
+            fingerprint.add(rightsBefore);
+        }
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof RenewLeases that && Arrays.equals(leaseIds, that.leaseIds);
+        return other instanceof RenewLeases that
+                && Arrays.equals(leaseIds, that.leaseIds)
+                && rightsBefore == that.rightsBefore;
     }
 
     @Override

@@ -145,6 +145,9 @@ final class Execution implements Command.Visitor<Outcome> {
 
     @Override
     public Outcome renew(RenewLeases command) {
+        if (command.rightsBefore() != RenewLeases.ANY_RIGHTS && grants.access().revision() >= command.rightsBefore()) {
+            return Outcome.rejected(Rejection.PERMISSION_CHANGED);
+        }
         SortedSet<ServiceKey> reviving = new TreeSet<>();
         List<Long> recovered = new ArrayList<>();
         List<Long> replaced = new ArrayList<>();
