@@ -12,4 +12,9 @@
   <logger name="io.micrometer.core.instrument.MeterRegistry" level="ERROR"/>
   <!-- A line for each reader who is cut off. -->
   <logger name="io.netty.handler.ssl.SslHandler" level="ERROR"/>
+  <!-- A stack trace for each request that is too large, each caller who leaves and each wrong frame: anybody could fill the disk. -->
+  <logger name="io.grpc.netty.NettyServerStream" level="ERROR"/>
+  <logger name="io.grpc.netty.NettyServerHandler" level="ERROR"/>
+  <logger name="com.linecorp.armeria.internal.common.AbstractHttp2ConnectionHandler" level="ERROR"/>
+  <logger name="com.linecorp.armeria.internal.common.Http2GoAwayHandler" level="ERROR"/>
 </included>

@@ -3,9 +3,11 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder>
+    <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
       <charset>UTF-8</charset>
-      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level [%thread] %logger{0}: %msg%n%rootException</pattern>
+      <layout class="io.serviceregistry.node.boot.TextLines">
+        <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level [%thread] %logger{0}: %msg %rootException</pattern>
+      </layout>
     </encoder>
   </appender>
   <include resource="logback-loggers.xml"/>

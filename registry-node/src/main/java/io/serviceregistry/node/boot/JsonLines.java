@@ -1,0 +1,27 @@
+package io.serviceregistry.node.boot;
+
+import ch.qos.logback.classic.encoder.JsonEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The log as JSON. JSON asks for the controls of ASCII alone to be escaped; other characters end a line or turn its direction too.
+ * Logback makes it by its name.
+ */
+public final class JsonLines extends JsonEncoder {
+    private static final Pattern UNSEEN = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
+
+    @Override
+    public byte[] encode(ILoggingEvent event) {
+        String json = new String(super.encode(event), StandardCharsets.UTF_8).stripTrailing();
+        String line = UNSEEN.matcher(json).replaceAll(found -> Matcher.quoteReplacement(escape(found.group())));
+        return (line + '\n').getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String escape(String character) {
+        return character.chars().mapToObj(unit -> "\\u%04x".formatted(unit)).collect(Collectors.joining());
+    }
+}

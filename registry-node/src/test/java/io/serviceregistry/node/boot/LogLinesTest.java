@@ -1,0 +1,59 @@
+package io.serviceregistry.node.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.OutputStreamAppender;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whatever a caller sends, an event is one line in which all can be seen. By the shipped configurations. */
+class LogLinesTest {
+    /** Ends of lines, escapes of a terminal, turns of direction, and an invisible tag. */
+    private static final int[] UNSEEN = {'\r', '\n', 0, 0x1B, 0x7F, 0x85, 0x9B, 0x2028, 0x2029, 0x202E, 0x2066, 0xE0041
+    };
+
+    private static final String SENT = "Zürich \"$1\\" + new String(UNSEEN, 0, UNSEEN.length) + "ERROR forged";
+
+    @ParameterizedTest
+    @ValueSource(strings = {"text", "json"})
+    void anEventIsOneLine(String format) throws Exception {
+        assertThat(line(format)).matches("[ -~ü]+\r?\n").contains("Zürich", "\\r\\n", "LogLinesTest");
+    }
+
+    @Test
+    void jsonReadsBackAsItWasSent() throws Exception {
+        JsonNode event = new ObjectMapper().readTree(line("json"));
+
+        assertThat(event.get("formattedMessage").asText()).isEqualTo("of " + SENT);
+        assertThat(event.at("/throwable/cause/message").asText()).isEqualTo(SENT);
+    }
+
+    private static String line(String format) throws Exception {
+        LoggerContext context = new LoggerContext();
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        JoranConfigurator files = new JoranConfigurator();
+        files.setContext(context);
+        files.doConfigure(Objects.requireNonNull(LogSetup.class.getResource("/logback-" + format + ".xml")));
+        Logger root = context.getLogger("ROOT");
+        ILoggingEvent event = new LoggingEvent(
+                "", root, Level.WARN, "of {}", new IOException(SENT, new IOException(SENT)), new Object[] {SENT});
+        return new String(
+                ((OutputStreamAppender<ILoggingEvent>) root.getAppender("OUT"))
+                        .getEncoder()
+                        .encode(event),
+                StandardCharsets.UTF_8);
+    }
+}
