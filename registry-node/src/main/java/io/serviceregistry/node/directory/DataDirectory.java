@@ -10,7 +10,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
@@ -67,15 +66,14 @@ public final class DataDirectory implements AutoCloseable {
         FileChannel channel = null;
         try {
             Files.createDirectories(root);
-            if (root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
-            }
+            OwnerOnly.restrict(root);
             channel = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (tryLock(channel) == null) {
                 throw refused(root, "is in use by another process");
             }
             prepare.accept(root.toAbsolutePath());
             claim(root.toAbsolutePath(), clusterId, nodeId);
+            content(root).stream().filter(DataDirectory::isData).forEach(OwnerOnly::restrictTree);
             return new DataDirectory(root.toAbsolutePath(), channel); // Ratis makes no sense of another
         } catch (IOException e) {
             closeQuietly(channel);
@@ -120,6 +118,11 @@ public final class DataDirectory implements AutoCloseable {
                     .sorted()
                     .toList();
         }
+    }
+
+    /** An operator may keep other things here. */
+    private static boolean isData(Path file) {
+        return file.endsWith("raft") || file.toString().endsWith(".properties");
     }
 
     private static void deleteTree(Path tree) throws IOException {

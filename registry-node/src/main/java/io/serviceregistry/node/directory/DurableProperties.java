@@ -1,6 +1,7 @@
 package io.serviceregistry.node.directory;
 
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,7 @@ final class DurableProperties {
 
     static void write(Path file, Properties properties, String comment) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        try (Writer writer = Files.newBufferedWriter(temporary, StandardCharsets.UTF_8)) {
+        try (Writer writer = new OutputStreamWriter(OwnerOnly.write(temporary), StandardCharsets.UTF_8)) {
             properties.store(writer, comment);
         }
         force(temporary);

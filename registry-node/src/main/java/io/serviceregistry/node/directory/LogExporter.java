@@ -45,7 +45,7 @@ public final class LogExporter {
 
     private static OutputStream open(Path file) throws StartException {
         try {
-            return new BufferedOutputStream(Files.newOutputStream(file));
+            return new BufferedOutputStream(OwnerOnly.write(file));
         } catch (IOException e) {
             throw unwritable(file, e);
         }
