@@ -113,6 +113,10 @@ limits:
   max-request-size: 1MB              # 16KB..1MB
   # The most calls and streams that one connection may have open.
   max-calls-per-connection: 1000     # 1..1000000
+  # Of clients, by gRPC and HTTP together. A node takes fewer if its heap or its limit of open files is too small.
+  max-connections: 100000            # 1..10000000
+  # Never more than nine tenths of all. Behind a proxy all clients have one address.
+  max-connections-per-address: 100000  # 1..10000000
 
 # TLS on all ports: docs/security.md. The files are PEM.
 tls:

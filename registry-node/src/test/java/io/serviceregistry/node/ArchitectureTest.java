@@ -129,7 +129,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(NODE + "rpc..", NODE + "peer..", NODE + "boot..")
             .and()
-            .haveNameNotMatching(NODE + "door.GrpcTls(\\$.*)?") // the one way of both servers to take TLS
+            .haveNameNotMatching(NODE + "door.Grpc(Tls|Port)(\\$.*)?") // TLS and limits of both servers
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.grpc..")

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
@@ -69,9 +70,10 @@ final class Lobby {
         }
         BindableService introductions = new MembershipGrpcService(
                 config.cluster().id(), membership, List::of, told -> List.of(), supportedLevel);
+        Rooms rooms = Rooms.of(config, clock);
         List<Door> doors = Stream.concat(
-                        Stream.of(new PeerServer(Listener.forPeers(config, tls), List.of(introductions))),
-                        Listener.forHttp(config, tls).stream()
+                        Stream.of(new PeerServer(Listener.forPeers(config, tls, rooms), List.of(introductions))),
+                        Listener.forHttp(config, tls, rooms).stream()
                                 .map(listener -> new HttpServer(
                                         listener,
                                         List.of(new ProbeRoutes(this::status)),

@@ -7,6 +7,7 @@ import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.Port;
+import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.directory.DataDirectory;
 import io.serviceregistry.node.directory.StartFailures;
 import io.serviceregistry.node.disk.DiskWatch;
@@ -137,6 +138,7 @@ public final class Node {
         this.directory = directory;
         this.threads = NodeThreads.create(config.node().id(), faults);
         Clock clock = new SystemClock();
+        Rooms rooms = parts.rooms(config, clock);
         ReplicaSettings settings = NodeSettings.replica(config, parts.supportedLevel());
         ReplicaThreads replicaThreads = threads.ofReplica();
         ReplicaState state = new ReplicaState(settings, replicaThreads, this::judged);
@@ -151,6 +153,7 @@ public final class Node {
                         faults,
                         this::movedTo,
                         tls,
+                        rooms.raft(),
                         clock,
                         threads.timer(),
                         threads.snapshot(),
@@ -185,6 +188,7 @@ public final class Node {
         NodeMeters meters = new NodeMeters(metrics);
         meters.bindStatus(self::status);
         meters.bindTls(tls, clock);
+        meters.bindRooms(rooms);
         meters.bindRaft(raft, views);
         meters.bindReplica(replica);
         ReadConsistency reads =
@@ -196,7 +200,7 @@ public final class Node {
         ClusterControl control =
                 new ClusterChanges(roster, raft.consensus(), raft, peers, membership, dialler, book, views);
         Door forNodes = new PeerServer(
-                Listener.forPeers(config, tls),
+                Listener.forPeers(config, tls, rooms),
                 List.of(
                         new PeerGrpcService(
                                 roster,
@@ -216,6 +220,7 @@ public final class Node {
                         new NodeDoors(
                                         config,
                                         tls,
+                                        rooms,
                                         roster,
                                         raft.consensus(),
                                         useCases(reads, control, clock),

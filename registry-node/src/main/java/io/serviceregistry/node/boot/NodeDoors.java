@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import io.grpc.BindableService;
 import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 record NodeDoors(
         NodeConfig config,
         Tls tls,
+        Rooms rooms,
         Cluster cluster,
         ConsensusView consensus,
         UseCases useCases,
@@ -52,7 +54,7 @@ record NodeDoors(
         List<BindableService> api = PublicApi.of(useCases, gate, cluster, consensus, threads.backups());
         return Stream.concat(
                 Stream.of(new GrpcServer(
-                        Listener.forClients(config, tls),
+                        Listener.forClients(config, tls, rooms),
                         api.stream()
                                 .<BindableService>map(service -> new ObservedService(service, calls, clock))
                                 .toList(),
@@ -60,7 +62,7 @@ record NodeDoors(
                         gate,
                         answers,
                         threads.rpc())),
-                Listener.forHttp(config, tls).stream()
+                Listener.forHttp(config, tls, rooms).stream()
                         .map(listener -> new HttpServer(listener, routes(api), config.limits(), calls)));
     }
 

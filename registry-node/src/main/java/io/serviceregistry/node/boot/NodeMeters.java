@@ -1,6 +1,9 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.auth.Auth;
+import io.serviceregistry.node.connection.ConnectionRoom;
+import io.serviceregistry.node.connection.Limit;
+import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.lease.RenewalBatcher;
@@ -79,6 +82,22 @@ final class NodeMeters {
         metrics.gauge(Metric.ACCESS_CLOSED, () -> auth.inForce(views.current()).closed() ? 1 : 0);
         metrics.counter(Metric.ANONYMOUS_CALLS, gate::anonymousCalls);
         metrics.counter(Metric.AUDIT_LOST, auth.audit()::lost);
+    }
+
+    void bindRooms(Rooms rooms) {
+        for (ConnectionRoom room : rooms.all()) {
+            metrics.gauge(Metric.PORT_CONNECTIONS, room::served, "port", room.name());
+            metrics.gauge(Metric.PORT_CAPACITY, room.limits()::connections, "port", room.name());
+            for (Limit limit : Limit.values()) {
+                metrics.counter(
+                        Metric.PORT_REFUSALS,
+                        () -> room.refusals().count(limit),
+                        "port",
+                        room.name(),
+                        "limit",
+                        limit.label());
+            }
+        }
     }
 
     void bindRaft(RatisNode raft, Views views) {

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.raft.RaftSettings;
 import io.serviceregistry.node.raft.RaftSurroundings;
@@ -9,6 +11,7 @@ import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.Views;
 import io.serviceregistry.node.service.Action;
 import io.serviceregistry.node.service.Caller;
+import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 
 /**
@@ -30,6 +33,11 @@ interface NodeParts {
 
     /** Told what each use case asks the gate for. */
     default void atTheGate(Caller caller, Action action) {}
+
+    /** What its ports take. */
+    default Rooms rooms(NodeConfig config, Clock clock) {
+        return Rooms.of(config, clock);
+    }
 
     /** What the write path proposes to. */
     default Replicator replicator(RatisNode raft, Views views) {

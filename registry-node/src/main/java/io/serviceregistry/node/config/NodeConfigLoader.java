@@ -187,7 +187,9 @@ public final class NodeConfigLoader {
                         values.number("limits.lane-commands"),
                         values.size("limits.lane-size"),
                         Math.toIntExact(Math.min(values.size("limits.max-request-size"), Integer.MAX_VALUE)),
-                        values.number("limits.max-calls-per-connection")),
+                        values.number("limits.max-calls-per-connection"),
+                        values.number("limits.max-connections"),
+                        values.number("limits.max-connections-per-address")),
                 new TlsConfig(
                         TlsMode.parse("tls.mode", values.text("tls.mode")),
                         values.findFile(TlsConfig.CERT),

@@ -5,8 +5,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.serviceregistry.node.tls.Handshakes;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /** Tells TLS from plaintext by the first byte of one connection, so that one port takes both, and closes what the mode does not take. */
 public abstract class FirstByte extends ChannelInboundHandlerAdapter {
@@ -18,20 +16,6 @@ public abstract class FirstByte extends ChannelInboundHandlerAdapter {
 
     /** Puts behind this handler what reads the connection from its first byte on: for TLS, an {@link SslHandler}. */
     protected abstract void goOn(ChannelHandlerContext ctx, boolean encrypted);
-
-    @Override
-    public void handlerAdded(ChannelHandlerContext ctx) {
-        Future<?> late = ctx.executor()
-                .schedule(
-                        () -> {
-                            if (!ctx.isRemoved()) {
-                                var unused = ctx.close();
-                            }
-                        },
-                        Handshakes.FIRST_BYTE_WITHIN.toNanos(),
-                        TimeUnit.NANOSECONDS);
-        ctx.channel().closeFuture().addListener(closed -> late.cancel(false));
-    }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {

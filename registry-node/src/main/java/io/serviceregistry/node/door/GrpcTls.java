@@ -26,17 +26,16 @@ public final class GrpcTls implements ProtocolNegotiator {
 
     private GrpcTls(Tls tls, SslContext context) {
         this.tls = tls;
-        this.secure = InternalProtocolNegotiators.serverTls(context);
+        this.secure = tls.mode().takesTls() ? InternalProtocolNegotiators.serverTls(context) : plain;
     }
 
     /** A server at this listener; {@code around} may put something of its own before the negotiation. */
     public static NettyServerBuilder server(
-            Listener listener, SslContext context, UnaryOperator<ProtocolNegotiator> around) {
+            GrpcPort port, Listener listener, SslContext context, UnaryOperator<ProtocolNegotiator> around) {
         Tls tls = listener.tls();
-        ProtocolNegotiator negotiator = around.apply(
-                tls.mode().takesTls() ? new GrpcTls(tls, context) : InternalProtocolNegotiators.serverPlaintext());
-        NettyServerBuilder server =
-                NettyServerBuilder.forAddress(listener.address()).protocolNegotiator(negotiator);
+        ProtocolNegotiator negotiator = around.apply(new GrpcTls(tls, context));
+        NettyServerBuilder server = port.limit(NettyServerBuilder.forAddress(listener.address()), listener.room())
+                .protocolNegotiator(negotiator);
         if (!tls.mode().takesTls()) {
             return server;
         }
@@ -51,7 +50,8 @@ public final class GrpcTls implements ProtocolNegotiator {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        return new Choice(http2);
+        Http2Seat.follow(http2);
+        return tls.mode().takesTls() ? new Choice(http2) : plain.newHandler(http2);
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.serviceregistry.node.door;
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.connection.ConnectionRoom;
+import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.tls.Tls;
 import java.io.IOException;
 import java.net.BindException;
@@ -14,30 +16,30 @@ import java.util.Optional;
  *
  * @param key named when the address cannot be had
  */
-public record Listener(String key, InetSocketAddress address, Tls tls) {
+public record Listener(String key, InetSocketAddress address, Tls tls, ConnectionRoom room) {
     /** For the clients of a node. */
-    public static Listener forClients(NodeConfig config, Tls tls) {
-        return of(config, tls, "grpc", config.self().grpc());
+    public static Listener forClients(NodeConfig config, Tls tls, Rooms rooms) {
+        return of(config, tls, rooms.clients(), "grpc", config.self().grpc());
     }
 
     /** For the clients of a node by HTTP, if it takes any. */
-    public static Optional<Listener> forHttp(NodeConfig config, Tls tls) {
-        return config.self().http().map(http -> of(config, tls, "http", http));
+    public static Optional<Listener> forHttp(NodeConfig config, Tls tls, Rooms rooms) {
+        return config.self().http().map(http -> of(config, tls, rooms.clients(), "http", http));
     }
 
     /** For the other nodes. */
-    public static Listener forPeers(NodeConfig config, Tls tls) {
-        return of(config, tls, "peer", config.self().peer());
+    public static Listener forPeers(NodeConfig config, Tls tls, Rooms rooms) {
+        return of(config, tls, rooms.peer(), "peer", config.self().peer());
     }
 
-    private static Listener of(NodeConfig config, Tls tls, String name, Address known) {
+    private static Listener of(NodeConfig config, Tls tls, ConnectionRoom room, String name, Address known) {
         int place = config.cluster().members().stream()
                 .map(Member::id)
                 .toList()
                 .indexOf(config.node().id());
         Address bound = config.bind(known);
         return new Listener(
-                "cluster.members[" + place + "]." + name, new InetSocketAddress(bound.host(), bound.port()), tls);
+                "cluster.members[" + place + "]." + name, new InetSocketAddress(bound.host(), bound.port()), tls, room);
     }
 
     /** Starts a server. */

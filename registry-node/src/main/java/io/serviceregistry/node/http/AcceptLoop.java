@@ -1,15 +1,29 @@
 package io.serviceregistry.node.http;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import io.serviceregistry.node.connection.ConnectionRoom;
+import io.serviceregistry.node.door.Entrance;
 import java.util.concurrent.TimeUnit;
 
 /** The thread that takes connections. It stops at once: Netty would wait two seconds for work that nobody has for it any more. */
 final class AcceptLoop extends MultiThreadIoEventLoopGroup {
-    AcceptLoop(String threadName) {
+    private final ConnectionRoom room;
+
+    AcceptLoop(String threadName, ConnectionRoom room) {
         super(1, new DefaultThreadFactory(threadName, true), NioIoHandler.newFactory());
+        this.room = room;
+    }
+
+    /** The library shows its listening channel to nobody else. */
+    @Override
+    public ChannelFuture register(Channel listening) {
+        listening.pipeline().addFirst(new Entrance(room));
+        return super.register(listening);
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.netty.channel.ChannelPipeline;
 import io.serviceregistry.node.config.LimitsConfig;
+import io.serviceregistry.node.connection.PortLimits;
 import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
@@ -20,15 +21,6 @@ import java.util.concurrent.TimeoutException;
 
 /** The HTTP door. */
 public final class HttpServer implements Door {
-    /** Above the longest that a call of any route may take by itself. */
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
-
-    /**
-     * Longer than any load balancer keeps a connection that it may use again: 60 seconds are usual, ten minutes the most that is known, of
-     * Google's. One that the server closed first fails the request that is sent over it at that moment.
-     */
-    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(620);
-
     /** Without a quiet moment of some length the library gives requests under way no time at all. */
     private static final Duration QUIET = Duration.ofMillis(20);
 
@@ -37,29 +29,30 @@ public final class HttpServer implements Door {
     /** Room for a watch of a hundred services with names as long as they may be. */
     private static final int MAX_REQUEST_LINE_BYTES = 32 << 10;
 
-    private static final int MAX_HEADER_BYTES = 16 << 10;
-
     private final Listener listener;
     private final Server server;
 
     /** A server that does not listen yet; every request is told to {@code observer} when it has ended. */
     public HttpServer(Listener listener, List<HttpRoutes> routes, LimitsConfig limits, CallObserver observer) {
         this.listener = listener;
+        PortLimits port = listener.room().limits();
         ServerBuilder builder = Server.builder()
                 .http(listener.address())
-                .bossGroupFactory(AcceptLoop::new)
+                .bossGroupFactory(name -> new AcceptLoop(name, listener.room()))
                 .childChannelPipelineCustomizer(pipeline -> prepare(pipeline, listener.tls()))
                 .maxRequestLength(limits.maxRequestBytes())
                 .http1MaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
-                .http1MaxHeaderSize(MAX_HEADER_BYTES)
-                .http2MaxHeaderListSize(MAX_REQUEST_LINE_BYTES + MAX_HEADER_BYTES) // has the path among them
-                .http2MaxStreamsPerConnection(limits.maxCallsPerConnection())
-                .requestTimeout(REQUEST_TIMEOUT)
-                .idleTimeout(IDLE_TIMEOUT)
+                .http1MaxHeaderSize(PortLimits.MAX_HEADER_BYTES)
+                .http2MaxHeaderListSize(MAX_REQUEST_LINE_BYTES + PortLimits.MAX_HEADER_BYTES) // with the path
+                .http2MaxStreamsPerConnection(port.calls())
+                .http2MaxResetFramesPerWindow(port.resets(), PortLimits.RESET_WINDOW_SECONDS)
+                .requestTimeout(port.requestTime())
+                .idleTimeout(port.idleTime())
                 .gracefulShutdownTimeout(QUIET, TO_FINISH)
                 .disableServerHeader()
                 .errorHandler(new ProblemErrors());
         routes.forEach(each -> each.addTo(builder));
+        builder.decorator(SeatedRequests::new);
         builder.decorator(service -> new ObservedRequests(service, observer));
         this.server = builder.build();
     }
@@ -69,6 +62,7 @@ public final class HttpServer implements Door {
         if (tls.mode().takesTls()) {
             connection.addFirst(new HttpTls(tls));
         }
+        connection.addFirst(new PacedReading());
         connection.addFirst(new UntakenBytes());
     }
 

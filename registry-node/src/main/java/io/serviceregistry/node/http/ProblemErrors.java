@@ -109,9 +109,11 @@ final class ProblemErrors implements ServerErrorHandler {
             case 400 -> request + ": it is no HTTP, or its path and query are not encoded as RFC 3986 says";
             case 404 -> request + ": no such path";
             case 405 -> request + ": the path takes other methods";
-            case 413 -> request + ": the body is larger than this node accepts";
+            case 408 -> request + ": the body did not come in time";
+            case 413 -> request + ": the body is larger than this node accepts (limits.max-request-size)";
             case 414 -> request + ": its first line is longer than 32 KiB";
             case 415 -> request + ": the path takes another content type";
+            case 431 -> request + ": its headers are larger than 16 KiB";
             case 503 -> request + ": the node cannot take it now";
             default -> request + ": " + status.reasonPhrase();
         };

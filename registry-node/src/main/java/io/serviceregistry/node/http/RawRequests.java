@@ -13,6 +13,8 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.serviceregistry.node.door.Http2Seat;
+import io.serviceregistry.node.door.UnfinishedRequests;
 
 /**
  * Changes requests before the library reads them, in two ways.
@@ -25,7 +27,7 @@ import io.netty.handler.codec.http2.Http2Headers;
  * </ul>
  *
  * <p>The library builds the pipeline of a connection when it has the four bytes that tell the two apart, so this handler gives it those
- * alone, and can then put itself behind the decoder of the one or the other.
+ * alone, and can then put itself behind the decoder of the one or the other. The limits of each protocol go there too.
  */
 final class RawRequests extends ChannelInboundHandlerAdapter {
     private static final int TELLING_BYTES = 4;
@@ -52,11 +54,15 @@ final class RawRequests extends ChannelInboundHandlerAdapter {
         ChannelHandlerContext http1 = pipeline.context(CombinedChannelDuplexHandler.class);
         if (http1 != null) {
             pipeline.addAfter(http1.name(), null, new OfHttp1());
+            UnfinishedHttp1.limit(http1);
         }
         Http2ConnectionHandler http2 = pipeline.get(Http2ConnectionHandler.class);
         if (http2 != null) {
             Http2ConnectionDecoder decoder = http2.decoder();
             decoder.frameListener(new OfHttp2(decoder.frameListener()));
+            Http2Seat.follow(http2);
+            UnfinishedRequests.limit(pipeline.channel(), http2, path -> false);
+            http2.connection().addListener(new ProvokedResets(pipeline.context(http2), http2));
         }
         pipeline.remove(this);
     }

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.Server;
 import io.serviceregistry.node.door.CurrentContext;
 import io.serviceregistry.node.door.Door;
+import io.serviceregistry.node.door.GrpcPort;
 import io.serviceregistry.node.door.GrpcTls;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.door.PortInUseException;
@@ -18,21 +19,17 @@ public final class PeerServer implements Door {
     /** Above a forwarded batch of 1 MiB. */
     private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
-    private static final int MAX_HEADER_BYTES = 16 << 10;
-
     private final Listener listener;
     private final Server server;
 
     /** A server that does not listen yet. */
     public PeerServer(Listener listener, List<BindableService> services) {
         this.listener = listener;
-        this.server = GrpcTls.server(listener, CurrentContext.forNodes(listener.tls()), UnaryOperator.identity())
+        this.server = GrpcTls.server(
+                        GrpcPort.OF_NODES, listener, CurrentContext.forNodes(listener.tls()), UnaryOperator.identity())
                 .intercept(new OriginGuard(listener.tls()))
                 .directExecutor() // nothing blocks, and a term asked for is a pulse of every read
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
-                .maxInboundMetadataSize(MAX_HEADER_BYTES)
-                .permitKeepAliveTime(1, TimeUnit.SECONDS)
-                .permitKeepAliveWithoutCalls(true)
                 .addServices(services.stream().map(BindableService::bindService).toList())
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.connection.ConnectionRoom;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.time.Clock;
@@ -17,6 +18,7 @@ import java.util.function.Function;
  * @param movedTo the "host:port" of a member that is not where the log has it any more; {@link RatisNode#membersMoved} says that
  *     it may answer otherwise
  * @param tls for its port, and for its calls to other members
+ * @param room for the connections of its port
  * @param clock tells snapshots when they are due
  * @param timer runs short tasks
  * @param snapshotWriter runs one task at a time, off every other thread
@@ -27,6 +29,7 @@ public record RaftSurroundings(
         FaultHandler faults,
         Function<String, Optional<String>> movedTo,
         Tls tls,
+        ConnectionRoom room,
         Clock clock,
         ScheduledExecutorService timer,
         Executor snapshotWriter,

@@ -3,7 +3,6 @@ package io.serviceregistry.node.raft;
 import io.serviceregistry.node.tls.Handshakes;
 import io.serviceregistry.node.tls.Tls;
 import java.util.Objects;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
@@ -25,20 +24,22 @@ import org.jspecify.annotations.Nullable;
 final class RaftTls implements ProtocolNegotiator {
     private final ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
     private final ProtocolNegotiator secure;
+    private final boolean takesTls;
     private final Handshakes handshakes;
 
     private RaftTls(Tls tls) {
         this.handshakes = tls.handshakes();
-        this.secure = InternalProtocolNegotiators.serverTls(RaftContext.forNodes(tls));
+        this.takesTls = tls.mode().takesTls();
+        this.secure = takesTls ? InternalProtocolNegotiators.serverTls(RaftContext.forNodes(tls)) : plain;
     }
 
     /** To be called after all other interceptors were added: the last one sees a message first, and none is to see a forged one. */
     static NettyServerBuilder secure(NettyServerBuilder server, Tls tls) {
+        server.protocolNegotiator(new RaftTls(tls));
         if (!tls.mode().takesTls()) {
             return server;
         }
-        return server.protocolNegotiator(new RaftTls(tls))
-                .maxConnectionAge(tls.connectionAge().toNanos(), TimeUnit.NANOSECONDS)
+        return server.maxConnectionAge(tls.connectionAge().toNanos(), TimeUnit.NANOSECONDS)
                 .maxConnectionAgeGrace(tls.connectionGrace().toNanos(), TimeUnit.NANOSECONDS)
                 .intercept(new SenderGuard(tls));
     }
@@ -50,7 +51,8 @@ final class RaftTls implements ProtocolNegotiator {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        return new Choice(http2);
+        RaftSeat.follow(http2);
+        return takesTls ? new Choice(http2) : plain.newHandler(http2);
     }
 
     @Override
@@ -76,20 +78,6 @@ final class RaftTls implements ProtocolNegotiator {
             } else {
                 ctx.fireUserEventTriggered(event);
             }
-        }
-
-        @Override
-        public void handlerAdded(ChannelHandlerContext ctx) {
-            Future<?> late = ctx.executor()
-                    .schedule(
-                            () -> {
-                                if (!ctx.isRemoved()) {
-                                    var unused = ctx.close();
-                                }
-                            },
-                            Handshakes.FIRST_BYTE_WITHIN.toNanos(),
-                            TimeUnit.NANOSECONDS);
-            ctx.channel().closeFuture().addListener(closed -> late.cancel(false));
         }
 
         @Override

@@ -117,7 +117,7 @@ public final class RatisNode implements Electorate {
             builder.intercept(new UnforcedEntries(() -> division().getRaftLog()));
             builder.intercept(new LateChunks(() -> division().getInfo().getCurrentTerm()));
             interceptors.forEach(builder::intercept);
-            return RaftTls.secure(builder, surroundings.tls());
+            return RaftTls.secure(RaftPort.limit(builder, surroundings.room()), surroundings.tls());
         });
         this.server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(settings.nodeId()))

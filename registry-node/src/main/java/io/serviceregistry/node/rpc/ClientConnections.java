@@ -9,20 +9,28 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AsciiString;
+import io.serviceregistry.node.connection.Seat;
+import io.serviceregistry.node.door.Entrance;
+import io.serviceregistry.node.door.UnfinishedRequests;
 import io.serviceregistry.node.door.UntakenBytes;
+import java.util.function.Predicate;
 
 /**
- * Has {@link UntakenBytes} watch over the connections of a server, and its calls know them: gRPC lets nobody else near a connection than who
- * negotiates its protocol. What is spoken is left to the next one.
+ * Has {@link UntakenBytes} and {@link UnfinishedRequests} watch over the connections of a server, and its calls know them: gRPC lets
+ * nobody else near a connection than who negotiates its protocol. What is spoken is left to the next one.
  */
 final class ClientConnections implements ProtocolNegotiator {
     /** Of the connection of a call, among its attributes. */
     static final Attributes.Key<UntakenBytes> UNTAKEN = Attributes.Key.create("untaken");
 
-    private final ProtocolNegotiator next;
+    static final Attributes.Key<Seat> SEAT = Attributes.Key.create("seat");
 
-    ClientConnections(ProtocolNegotiator next) {
+    private final ProtocolNegotiator next;
+    private final Predicate<CharSequence> endless;
+
+    ClientConnections(ProtocolNegotiator next, Predicate<CharSequence> endless) {
         this.next = next;
+        this.endless = endless;
     }
 
     @Override
@@ -38,8 +46,9 @@ final class ClientConnections implements ProtocolNegotiator {
                 if (event instanceof ProtocolNegotiationEvent begun) {
                     UntakenBytes untaken = new UntakenBytes();
                     ctx.pipeline().addFirst(untaken);
+                    UnfinishedRequests.limit(ctx.channel(), http2, endless);
                     ctx.pipeline().replace(this, null, next.newHandler(http2));
-                    ctx.fireUserEventTriggered(with(untaken, begun));
+                    ctx.fireUserEventTriggered(with(untaken, Entrance.seatOf(ctx.channel()), begun));
                 } else {
                     ctx.fireUserEventTriggered(event);
                 }
@@ -47,10 +56,10 @@ final class ClientConnections implements ProtocolNegotiator {
         };
     }
 
-    private static ProtocolNegotiationEvent with(UntakenBytes untaken, ProtocolNegotiationEvent begun) {
+    private static ProtocolNegotiationEvent with(UntakenBytes untaken, Seat seat, ProtocolNegotiationEvent begun) {
         Attributes known = InternalProtocolNegotiationEvent.getAttributes(begun);
         return InternalProtocolNegotiationEvent.withAttributes(
-                begun, known.toBuilder().set(UNTAKEN, untaken).build());
+                begun, known.toBuilder().set(UNTAKEN, untaken).set(SEAT, seat).build());
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.serviceregistry.node.config.LimitsConfig;
 import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.CurrentContext;
 import io.serviceregistry.node.door.Door;
+import io.serviceregistry.node.door.GrpcPort;
 import io.serviceregistry.node.door.GrpcTls;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.door.PortInUseException;
@@ -25,12 +26,12 @@ import java.util.concurrent.TimeUnit;
 
 /** The gRPC door for clients, with health and reflection. */
 public final class GrpcServer implements Door {
-    private static final int MAX_HEADER_BYTES = 16 << 10;
-
     private final HealthStatusManager health = new HealthStatusManager();
     private final List<String> services = new ArrayList<>();
     private final Listener listener;
     private final Server server;
+    /** The paths to which callers send streams. */
+    private final List<String> endless;
 
     /**
      * A server that does not listen yet.
@@ -48,17 +49,14 @@ public final class GrpcServer implements Door {
         this.listener = listener;
         services.add(HealthStatusManager.SERVICE_NAME_ALL_SERVICES);
         NettyServerBuilder builder = GrpcTls.server(
-                        listener, CurrentContext.forClients(listener.tls(), "h2"), ClientConnections::new)
+                        GrpcPort.OF_CLIENTS,
+                        listener,
+                        CurrentContext.forClients(listener.tls(), "h2"),
+                        next -> new ClientConnections(next, this::isEndless))
                 .executor(executor)
-                .maxInboundMessageSize(limits.maxRequestBytes())
-                .maxInboundMetadataSize(MAX_HEADER_BYTES)
-                .maxConcurrentCallsPerConnection(limits.maxCallsPerConnection())
-                .permitKeepAliveTime(1, TimeUnit.SECONDS)
-                .permitKeepAliveWithoutCalls(true)
-                .keepAliveTime(30, TimeUnit.SECONDS)
-                .keepAliveTimeout(10, TimeUnit.SECONDS);
+                .maxInboundMessageSize(limits.maxRequestBytes());
         for (BindableService service : api) {
-            builder.addService(service);
+            builder.addService(ServerInterceptors.intercept(service, new UnseatedCalls()));
             services.add(service.bindService().getServiceDescriptor().getName());
         }
         RoomForAnswers room = new RoomForAnswers(answers);
@@ -70,7 +68,16 @@ public final class GrpcServer implements Door {
                 .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), streams))
                 .addService(ServerInterceptors.intercept(formerReflection(), streams))
                 .build();
+        this.endless = server.getServices().stream()
+                .flatMap(service -> service.getServiceDescriptor().getMethods().stream())
+                .filter(method -> !method.getType().clientSendsOneMessage())
+                .map(method -> "/" + method.getFullMethodName())
+                .toList();
         serving(false);
+    }
+
+    private boolean isEndless(CharSequence path) {
+        return endless.contains(path.toString());
     }
 
     /** The same under the name {@code v1alpha}, by which many a tool still asks. */

@@ -11,9 +11,6 @@ import org.slf4j.LoggerFactory;
 
 /** What became of the beginnings of connections. Strangers cause failures at will, so few are logged and all are counted. Thread-safe. */
 public final class Handshakes {
-    /** For the first byte of a connection; Netty gives the handshake as much again. */
-    public static final Duration FIRST_BYTE_WITHIN = Duration.ofSeconds(10);
-
     /** The first byte of TLS: a record of the handshake (RFC 8446, 5.1). No HTTP begins with it. */
     public static final byte FIRST_BYTE = 22;
 

@@ -48,13 +48,18 @@ final class Visitor {
 
     /** By TLS 1.3 a client thinks the handshake done before it is judged: only an answer says that he is in. */
     boolean getsIn(int port, String version) throws IOException {
-        try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setProtocols(new String[] {version});
-            parameters.setApplicationProtocols(new String[] {"h2"});
-            socket.setSSLParameters(parameters);
+        try (SSLSocket socket = dial(port, version)) {
             return isGreeted(socket);
         }
+    }
+
+    SSLSocket dial(int port, String version) throws IOException {
+        SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setProtocols(new String[] {version});
+        parameters.setApplicationProtocols(new String[] {"h2"});
+        socket.setSSLParameters(parameters);
+        return socket;
     }
 
     static boolean getsInByPlaintext(int port) throws IOException {

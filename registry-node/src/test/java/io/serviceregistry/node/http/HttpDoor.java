@@ -41,7 +41,8 @@ import java.util.function.Function;
 
 /** A whole HTTP door on a loopback socket, with a log of one node behind the ports, and a client. Fields may be set at any time. */
 public final class HttpDoor implements AutoCloseable {
-    public static final LimitsConfig LIMITS = new LimitsConfig(100_000, 1_000_000, 20_000, 32 << 20, 1 << 20, 1_000);
+    public static final LimitsConfig LIMITS =
+            new LimitsConfig(100_000, 1_000_000, 20_000, 32 << 20, 1 << 20, 1_000, 1_000, 1_000);
 
     public final RecordingWrites log = new RecordingWrites();
     public final ManualReadiness readiness = new ManualReadiness();
@@ -61,7 +62,8 @@ public final class HttpDoor implements AutoCloseable {
                 new Listener(
                         "cluster.members[0].http",
                         new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0),
-                        Plaintext.TLS),
+                        Plaintext.TLS,
+                        Plaintext.rooms().clients()),
                 List.of(routes.apply(this)),
                 LIMITS,
                 CallObserver.NONE);

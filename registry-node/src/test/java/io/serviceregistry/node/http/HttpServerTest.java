@@ -115,7 +115,7 @@ class HttpServerTest {
                 send(request("/echo").POST(tooLarge)),
                 413,
                 "REQUEST_ENTITY_TOO_LARGE",
-                "POST /echo: the body is larger than this node accepts");
+                "POST /echo: the body is larger than this node accepts (limits.max-request-size)");
         var fits = HttpRequest.BodyPublishers.ofString("x".repeat(60 << 10));
         assertThat(send(request("/echo").POST(fits)).statusCode()).isEqualTo(200);
     }
@@ -215,7 +215,11 @@ class HttpServerTest {
             });
         };
         return new HttpServer(
-                new Listener("cluster.members[0].http", new InetSocketAddress("127.0.0.1", port), Plaintext.TLS),
+                new Listener(
+                        "cluster.members[0].http",
+                        new InetSocketAddress("127.0.0.1", port),
+                        Plaintext.TLS,
+                        Plaintext.rooms().clients()),
                 List.of(new ProbeRoutes(this::status), own),
                 LIMITS,
                 CallObserver.NONE);

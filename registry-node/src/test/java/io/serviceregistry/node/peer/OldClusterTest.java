@@ -96,8 +96,13 @@ class OldClusterTest {
         Authority authority = new Authority();
         Tls ofOld = NodeFiles.issued(directory, authority, "old", "n1").open(old, new SystemClock());
         Tls ofNew = NodeFiles.issued(directory, authority, "new", "n1").open(restored, new SystemClock());
-        PeerServer member =
-                new PeerServer(new Listener("peer", new InetSocketAddress("127.0.0.1", 0), ofOld), List.of());
+        PeerServer member = new PeerServer(
+                new Listener(
+                        "peer",
+                        new InetSocketAddress("127.0.0.1", 0),
+                        ofOld,
+                        Plaintext.rooms().peer()),
+                List.of());
         member.start();
         try {
             assertThat(sign("127.0.0.1:" + member.port(), ofNew, Duration.ofSeconds(1)))

@@ -81,6 +81,7 @@ final class RaftMember implements AutoCloseable {
                             (kind, what, cause) -> faults.add(settings.nodeId() + ": " + what + ": " + cause),
                             member -> Optional.ofNullable(moved.get(member)),
                             Plaintext.TLS,
+                            Plaintext.rooms().raft(),
                             new SystemClock(),
                             timer,
                             background,

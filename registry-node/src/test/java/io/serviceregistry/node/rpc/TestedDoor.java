@@ -81,7 +81,8 @@ import java.util.stream.Stream;
  * services are tested with it too.
  */
 public final class TestedDoor implements AutoCloseable {
-    public static final LimitsConfig LIMITS = new LimitsConfig(100_000, 1_000_000, 20_000, 32 << 20, 1 << 20, 1_000);
+    public static final LimitsConfig LIMITS =
+            new LimitsConfig(100_000, 1_000_000, 20_000, 32 << 20, 1 << 20, 1_000, 1_000, 1_000);
     public static final int HISTORY_CHANGES = 1_000;
     public static final int HISTORY_BYTES = 1 << 20;
     public static final int MAX_WATCHES = 3;
@@ -195,7 +196,11 @@ public final class TestedDoor implements AutoCloseable {
     }
 
     public static Listener loopback(String key, int port) {
-        return new Listener(key, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), Plaintext.TLS);
+        return new Listener(
+                key,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                Plaintext.TLS,
+                Plaintext.rooms().clients());
     }
 
     public static Address address(String host, int port) {

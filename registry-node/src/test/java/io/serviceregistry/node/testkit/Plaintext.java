@@ -1,20 +1,29 @@
 package io.serviceregistry.node.testkit;
 
 import io.serviceregistry.node.config.TlsMode;
+import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.node.tls.Tls;
 import java.nio.file.Path;
+import java.util.Map;
 
 /** For parts of a node that are tested without TLS. */
 public final class Plaintext {
+    private static final NodeFiles FILES = new NodeFiles(Path.of("unused"), "test", "n1");
+
     public static final Tls TLS = off();
 
     private Plaintext() {}
 
+    /** Empty ones, with the limits of a node that sets none. */
+    public static Rooms rooms() {
+        return Rooms.of(FILES.config(TlsMode.OFF, Map.of()), new SystemClock());
+    }
+
     private static Tls off() {
         try {
-            return new NodeFiles(Path.of("unused"), "test", "n1").open(TlsMode.OFF, new SystemClock());
+            return FILES.open(TlsMode.OFF, new SystemClock());
         } catch (StartException e) {
             throw new IllegalStateException(e);
         }

@@ -1,0 +1,38 @@
+package io.serviceregistry.node.connection;
+
+import io.serviceregistry.node.time.Clock;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What one room has refused. Strangers cause it at will, so all is counted and each limit has a line a minute. Thread-safe. */
+public final class Refusals {
+    private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
+    private static final long LOG_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final String room;
+    private final Clock clock;
+    private final Map<Limit, Long> counts = new EnumMap<>(Limit.class);
+    private final Map<Limit, Long> quietUntilNanos = new EnumMap<>(Limit.class);
+
+    Refusals(String room, Clock clock) {
+        this.room = room;
+        this.clock = clock;
+    }
+
+    public synchronized long count(Limit limit) {
+        return counts.getOrDefault(limit, 0L);
+    }
+
+    synchronized void note(Limit limit, InetAddress from, String why) {
+        long count = counts.merge(limit, 1L, Long::sum);
+        long nowNanos = clock.monotonicNanos();
+        if (nowNanos - quietUntilNanos.getOrDefault(limit, nowNanos) >= 0) {
+            quietUntilNanos.put(limit, nowNanos + LOG_EVERY_NANOS);
+            LOG.warn("Refused {} at the port for {}: {} ({} such so far)", from.getHostAddress(), room, why, count);
+        }
+    }
+}

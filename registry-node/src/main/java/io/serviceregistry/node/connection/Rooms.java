@@ -1,0 +1,23 @@
+package io.serviceregistry.node.connection;
+
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.time.Clock;
+import java.util.List;
+
+/** The rooms of a node. A full one takes nothing from another. */
+public record Rooms(ConnectionRoom clients, ConnectionRoom peer, ConnectionRoom raft) {
+    public static Rooms of(NodeConfig config, Clock clock) {
+        return of(PortLimits.ofClients(config), PortLimits.OF_NODES, clock);
+    }
+
+    public static Rooms of(PortLimits ofClients, PortLimits ofNodes, Clock clock) {
+        return new Rooms(
+                new ConnectionRoom("clients", false, ofClients, clock),
+                new ConnectionRoom("peer", true, ofNodes, clock),
+                new ConnectionRoom("raft", true, ofNodes, clock));
+    }
+
+    public List<ConnectionRoom> all() {
+        return List.of(clients, peer, raft);
+    }
+}

@@ -1,0 +1,99 @@
+package io.serviceregistry.node.connection;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** One connection in its {@link ConnectionRoom}. Confined to the thread of the connection, but for {@link #findRefusal}. */
+public final class Seat {
+    private final ConnectionRoom room;
+    private final InetAddress address;
+    private final CompletableFuture<Boolean> dismissed = new CompletableFuture<>();
+    private volatile @Nullable String refusal;
+    private @Nullable Future<?> late;
+    private boolean greeted;
+    private long heldBytes;
+
+    Seat(ConnectionRoom room, InetAddress address) {
+        this.room = room;
+        this.address = address;
+    }
+
+    public PortLimits limits() {
+        return room.limits();
+    }
+
+    /** The connection has its thread, on which {@code close} is run should it have to go. */
+    public void take(ScheduledExecutorService thread, Runnable close) {
+        var unused = dismissed.thenRunAsync(close, thread);
+        Duration time = limits().handshakeTime();
+        late = thread.schedule(
+                () -> room.dismiss(this, Limit.HANDSHAKE_TIME, "no greeting within " + time.toSeconds() + " s"),
+                time.toNanos(),
+                TimeUnit.NANOSECONDS);
+    }
+
+    /** The other end speaks the protocol. Only the first time counts. */
+    public void greeted(boolean encrypted) {
+        if (!greeted) {
+            greeted = true;
+            room.greeted(this, encrypted);
+        }
+    }
+
+    /** Why its calls are not served. */
+    public Optional<String> findRefusal() {
+        return Optional.ofNullable(refusal);
+    }
+
+    /** A part of a request has come; false when that request is to be ended. The bytes count until they are released, either way. */
+    public boolean hold(long bytes) {
+        heldBytes += bytes;
+        boolean fits = room.hold(bytes, heldBytes);
+        if (!fits) {
+            met(Limit.REQUEST_MEMORY, "unfinished requests take more than " + limits().unfinishedBytes() + " bytes");
+        }
+        return fits;
+    }
+
+    public void release(long bytes) {
+        if (bytes > 0) {
+            heldBytes -= bytes;
+            room.hold(-bytes, heldBytes);
+        }
+    }
+
+    /** Notes a limit that the transport enforces. */
+    public void met(Limit limit, String why) {
+        room.refusals().note(limit, address, why);
+    }
+
+    /** The socket is closed. */
+    public void leave() {
+        if (late != null) {
+            late.cancel(false);
+        }
+        room.left(this);
+    }
+
+    InetAddress address() {
+        return address;
+    }
+
+    /** Under the lock of the room. The first reason stays. */
+    void turnAway(Limit limit, String why) {
+        if (refusal == null) {
+            refusal = why;
+            met(limit, why);
+        }
+    }
+
+    void dismiss() {
+        dismissed.complete(true);
+    }
+}

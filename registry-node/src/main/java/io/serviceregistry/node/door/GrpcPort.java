@@ -1,0 +1,60 @@
+package io.serviceregistry.node.door;
+
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.node.connection.ConnectionRoom;
+import io.serviceregistry.node.connection.PortLimits;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads and the limits of a gRPC server. gRPC would run all servers and channels on the same threads, where the handshakes of
+ * clients hold up what nodes say to one another. The threads are the process's, as those of the HTTP library are: a call may be
+ * answered after its server has stopped.
+ */
+public final class GrpcPort {
+    public static final GrpcPort OF_CLIENTS =
+            new GrpcPort("grpc", Math.max(2, Runtime.getRuntime().availableProcessors()));
+
+    /** A thread for each other member. */
+    public static final GrpcPort OF_NODES = new GrpcPort("peer", 4);
+
+    private final EventLoopGroup accepting;
+    private final EventLoopGroup working;
+
+    private GrpcPort(String name, int threads) {
+        this.accepting = loops(name + "-accept", 1);
+        this.working = loops(name + "-port", threads);
+    }
+
+    /** Headers that never end need no limit of their own: nothing can come between them, so the ping goes unanswered. */
+    public NettyServerBuilder limit(NettyServerBuilder server, ConnectionRoom room) {
+        PortLimits limits = room.limits();
+        return server.bossEventLoopGroup(accepting)
+                .workerEventLoopGroup(working)
+                .channelFactory(() -> listening(room))
+                .maxInboundMetadataSize(PortLimits.MAX_HEADER_BYTES)
+                .maxConcurrentCallsPerConnection(limits.calls())
+                .maxRstFramesPerWindow(limits.resets(), PortLimits.RESET_WINDOW_SECONDS)
+                .maxConnectionIdle(limits.idleTime().toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTime(limits.requestTime().toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(limits.pingTime().toNanos(), TimeUnit.NANOSECONDS)
+                .permitKeepAliveTime(1, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true);
+    }
+
+    private static ServerChannel listening(ConnectionRoom room) {
+        ServerChannel channel = new NioServerSocketChannel();
+        channel.pipeline().addFirst(new Entrance(room));
+        return channel;
+    }
+
+    private static EventLoopGroup loops(String name, int threads) {
+        return new MultiThreadIoEventLoopGroup(
+                threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+    }
+}

@@ -1,0 +1,47 @@
+package io.serviceregistry.node.door;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.ssl.SslHandler;
+import io.serviceregistry.node.connection.Limit;
+import io.serviceregistry.node.connection.Seat;
+import java.nio.charset.StandardCharsets;
+
+/** Tells the seat of a connection what HTTP/2 sees: the greeting, and the floods for which the library ends it. */
+public final class Http2Seat extends Http2FrameListenerDecorator {
+    private final Http2ConnectionHandler http2;
+    private boolean greeted;
+
+    private Http2Seat(Http2ConnectionHandler http2) {
+        super(http2.decoder().frameListener());
+        this.http2 = http2;
+    }
+
+    public static void follow(Http2ConnectionHandler http2) {
+        http2.decoder().frameListener(new Http2Seat(http2));
+    }
+
+    @Override
+    public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) throws Http2Exception {
+        if (!greeted) {
+            greeted = true;
+            Seat seat = Entrance.seatOf(ctx.channel());
+            seat.greeted(ctx.pipeline().get(SslHandler.class) != null);
+            http2.connection().addListener(new Http2ConnectionAdapter() {
+                @Override
+                public void onGoAwaySent(int lastStream, long error, ByteBuf why) {
+                    if (error == Http2Error.ENHANCE_YOUR_CALM.code()) {
+                        seat.met(Limit.FLOOD, why.toString(StandardCharsets.UTF_8));
+                    }
+                }
+            });
+        }
+        super.onSettingsRead(ctx, settings);
+    }
+}

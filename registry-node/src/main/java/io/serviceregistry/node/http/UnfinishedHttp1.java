@@ -1,0 +1,88 @@
+package io.serviceregistry.node.http;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
+import io.serviceregistry.node.connection.Limit;
+import io.serviceregistry.node.connection.Seat;
+import io.serviceregistry.node.door.Entrance;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Closes a connection of HTTP/1 whose headers come too slowly, or for whose body there is no room. The library's time for a request
+ * begins only when the headers are whole. Stands behind the decoder, and sees the bytes before it too.
+ */
+final class UnfinishedHttp1 extends ChannelInboundHandlerAdapter {
+    private final Seat seat;
+    private @Nullable Future<?> late;
+    private boolean awaitsHeaders;
+    private boolean inBody;
+    private long bodyBytes;
+
+    private UnfinishedHttp1(Seat seat) {
+        this.seat = seat;
+    }
+
+    static void limit(ChannelHandlerContext decoder) {
+        UnfinishedHttp1 request = new UnfinishedHttp1(Entrance.seatOf(decoder.channel()));
+        decoder.pipeline().addBefore(decoder.name(), null, request.new Bytes()).addAfter(decoder.name(), null, request);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (message instanceof HttpRequest) {
+            seat.greeted(ctx.pipeline().get(SslHandler.class) != null);
+            forget();
+            inBody = true;
+        }
+        if (message instanceof LastHttpContent) {
+            forget();
+        } else if (message instanceof HttpContent part) {
+            bodyBytes += part.content().readableBytes();
+            if (!seat.hold(part.content().readableBytes())) {
+                var unused = ctx.close();
+            }
+        }
+        ctx.fireChannelRead(message);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        forget();
+    }
+
+    private void forget() {
+        seat.release(bodyBytes);
+        bodyBytes = 0;
+        inBody = false;
+        awaitsHeaders = false;
+        if (late != null) {
+            late.cancel(false);
+            late = null;
+        }
+    }
+
+    private final class Bytes extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+            awaitsHeaders = !inBody;
+            ctx.fireChannelRead(bytes);
+            if (awaitsHeaders && late == null) {
+                late = ctx.executor()
+                        .schedule(() -> giveUp(ctx), seat.limits().requestTime().toNanos(), TimeUnit.NANOSECONDS);
+            }
+        }
+
+        private void giveUp(ChannelHandlerContext ctx) {
+            seat.met(
+                    Limit.REQUEST_TIME,
+                    "no whole headers within " + seat.limits().requestTime().toSeconds() + " s");
+            var unused = ctx.close();
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.serviceregistry.node.boot;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A connection to a node on loopback, over which a test writes what no client library would: frames of HTTP/2 (RFC 9113), or text. */
+final class Wire implements AutoCloseable {
+    static final int DATA = 0;
+    static final int HEADERS = 1;
+    static final int RESET = 3;
+    static final int SETTINGS = 4;
+    static final int PING = 6;
+    static final int GOAWAY = 7;
+    static final int WINDOW_UPDATE = 8;
+    static final int CONTINUATION = 9;
+    static final int END_HEADERS = 4;
+    static final int FLOW_CONTROL_ERROR = 3;
+    static final int REFUSED_STREAM = 7;
+    static final int CANCEL = 8;
+    static final int ENHANCE_YOUR_CALM = 11;
+    static final int FRAME_BYTES = 16 << 10;
+
+    /** Below the time after which a node closes what has not greeted. */
+    private static final int PATIENCE_MILLIS = 15_000;
+
+    private static final int ACK = 1;
+
+    private final Socket socket;
+    private final DataInputStream in;
+    private int lastStream = -1;
+
+    Wire(int port) throws IOException {
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    Wire(Socket socket) throws IOException {
+        this.socket = socket;
+        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setTcpNoDelay(true);
+        this.in = new DataInputStream(socket.getInputStream());
+    }
+
+    /** Returns when the node has taken the greeting. */
+    Wire greet() throws IOException {
+        text("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+        send(SETTINGS, 0, 0, new byte[0]);
+        next(SETTINGS);
+        send(SETTINGS, ACK, 0, new byte[0]);
+        next(SETTINGS);
+        ping();
+        return this;
+    }
+
+    /** Returns when the node has read all before. */
+    void ping() throws IOException {
+        send(SETTINGS, 0, 0, new byte[0]); // answered like a ping, of which gRPC allows few
+        next(SETTINGS);
+    }
+
+    /** Begins a POST, and returns its stream. */
+    int begin(String path) throws IOException {
+        ByteArrayOutputStream block = new ByteArrayOutputStream();
+        List<String> headers = List.of(
+                ":method",
+                "POST",
+                ":scheme",
+                "http",
+                ":path",
+                path,
+                ":authority",
+                "127.0.0.1",
+                "content-type",
+                "application/grpc",
+                "te",
+                "trailers");
+        for (int i = 0; i < headers.size(); i++) {
+            if (i % 2 == 0) {
+                block.write(0); // a literal name follows
+            }
+            block.write(headers.get(i).length());
+            block.writeBytes(headers.get(i).getBytes(StandardCharsets.US_ASCII));
+        }
+        lastStream += 2;
+        send(HEADERS, END_HEADERS, lastStream, block.toByteArray());
+        return lastStream;
+    }
+
+    void send(int type, int stream, int number) throws IOException {
+        send(type, 0, stream, ByteBuffer.allocate(4).putInt(number).array());
+    }
+
+    void send(int type, int flags, int stream, byte[] payload) throws IOException {
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(9 + payload.length)
+                        .putInt((payload.length << 8) | type)
+                        .put((byte) flags)
+                        .putInt(stream)
+                        .put(payload)
+                        .array());
+    }
+
+    Wire text(String text) throws IOException {
+        socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
+        return this;
+    }
+
+    int nextReset() throws IOException {
+        return next(RESET).getInt();
+    }
+
+    int nextGoAway() throws IOException {
+        return next(GOAWAY).getInt(4);
+    }
+
+    /** The payload of the next frame of this type; pings before it are answered. */
+    ByteBuffer next(int wanted) throws IOException {
+        while (true) {
+            int head = in.readInt();
+            int flags = in.readByte();
+            in.skipNBytes(4);
+            byte[] payload = in.readNBytes(head >>> 8);
+            if ((head & 0xFF) == wanted) {
+                return ByteBuffer.wrap(payload);
+            }
+            if ((head & 0xFF) == PING && flags != ACK) {
+                send(PING, ACK, 0, payload);
+            }
+        }
+    }
+
+    /** An answer of HTTP/1. */
+    String answer() throws IOException {
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) {
+            head.append((char) in.readUnsignedByte());
+        }
+        Matcher length = Pattern.compile("content-length: (\\d+)").matcher(head);
+        return head
+                + (length.find()
+                        ? new String(in.readNBytes(Integer.parseInt(length.group(1))), StandardCharsets.UTF_8)
+                        : awaitClose());
+    }
+
+    /** All that comes until the node closes the connection. Fails if it does not. */
+    String awaitClose() throws IOException {
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        try {
+            in.transferTo(said);
+        } catch (SocketException reset) {
+            // closed with bytes unread
+        }
+        return said.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}
