@@ -38,7 +38,8 @@ class ManualTest {
     private static List<Path> pages() throws IOException {
         try (Stream<Path> docs = Files.walk(Deployment.file("docs"))) {
             return Stream.concat(
-                            Stream.of("README.md", "CONTRIBUTING.md").map(Deployment::file),
+                            Stream.of("README.md", "CONTRIBUTING.md", "SECURITY.md")
+                                    .map(Deployment::file),
                             docs.filter(file -> file.toString().endsWith(".md")))
                     .toList();
         }
