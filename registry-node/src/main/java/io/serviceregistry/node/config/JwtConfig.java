@@ -5,6 +5,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The issuer whose JWTs name callers.
@@ -25,12 +26,15 @@ public record JwtConfig(String issuer, String audience, URI keys, String claim) 
         List<String> all = List.of(ISSUER, AUDIENCE, KEYS);
         List<String> missing =
                 all.stream().filter(key -> values.text(key).isEmpty()).toList();
-        if (missing.equals(all)) {
+        Optional<String> given = Stream.of(ISSUER, AUDIENCE, KEYS, CLAIM)
+                .filter(key -> !values.text(key).equals(ConfigKeys.DEFAULTS.get(key)))
+                .findFirst();
+        if (given.isEmpty()) {
             return Optional.empty();
         }
         if (!missing.isEmpty()) {
             throw new ConfigException(
-                    missing.get(0), missing.get(0) + " is missing (expected: all of " + all + ", or none)");
+                    given.get(), given.get() + " is set, and needs " + String.join(" and ", missing) + " too");
         }
         return Optional.of(new JwtConfig(values.text(ISSUER), values.text(AUDIENCE), keys(values), values.text(CLAIM)));
     }
