@@ -1,10 +1,13 @@
 package io.serviceregistry.node.door;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.serviceregistry.node.tls.Handshakes;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /** Tells TLS from plaintext by the first byte of one connection, so that one port takes both, and closes what the mode does not take. */
 public abstract class FirstByte extends ChannelInboundHandlerAdapter {
@@ -30,13 +33,25 @@ public abstract class FirstByte extends ChannelInboundHandlerAdapter {
         }
         goOn(ctx, encrypted);
         if (encrypted) {
-            ctx.pipeline().get(SslHandler.class).handshakeFuture().addListener(handshake -> {
-                if (!handshake.isSuccess()) {
+            SslHandler tls = ctx.pipeline().get(SslHandler.class);
+            tls.handshakeFuture().addListener(handshake -> {
+                if (handshake.isSuccess()) {
+                    handshakes
+                            .findLifetime(tls.engine().getSession())
+                            .ifPresent(time -> closeAfter(ctx.channel(), time));
+                } else {
                     handshakes.failed(connection, handshake.cause());
                 }
             });
         }
         ctx.pipeline().remove(this);
         ctx.fireChannelRead(bytes);
+    }
+
+    /** Through the whole pipeline, so that HTTP/2 says GOAWAY and lets calls finish. */
+    private static void closeAfter(Channel channel, Duration time) {
+        Runnable close = channel::close;
+        var end = channel.eventLoop().schedule(close, time.toMillis(), TimeUnit.MILLISECONDS);
+        channel.closeFuture().addListener(closed -> end.cancel(false));
     }
 }

@@ -4,8 +4,10 @@ import io.serviceregistry.node.config.Quoted;
 import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +19,7 @@ public final class Handshakes {
     private static final Logger LOG = LoggerFactory.getLogger(Handshakes.class);
     private static final long LOG_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int MAX_REASON = 300;
+    private static final long AHEAD_MILLIS = 5_000;
 
     private final TlsMode mode;
     private final Clock clock;
@@ -46,6 +49,18 @@ public final class Handshakes {
         // The JDK's words for an alert of two bytes that came unencrypted, from somebody who had no keys yet.
         boolean left = said == null || said.contains("AEAD cipher fragment (2)");
         note(connection, left ? "the other end gave the handshake up" : String.valueOf(said));
+    }
+
+    /**
+     * When a connection is to end whose certificate names its caller: shortly before that expires, so that he comes back with the renewed one
+     * and is never refused. Who comes back with the same one keeps it to its end, and has a second to be told.
+     */
+    public Optional<Duration> findLifetime(SSLSession session) {
+        return ClientCertificate.of(session).map(certificate -> {
+            long leftMillis = certificate.expiresAtMillis() - clock.wallMillis();
+            return Duration.ofMillis(
+                    leftMillis > 2 * AHEAD_MILLIS ? leftMillis - AHEAD_MILLIS : Math.max(leftMillis, 1_000));
+        });
     }
 
     /** How many have failed or were refused. */
