@@ -61,8 +61,7 @@ class OutageClusterTest {
     }
 
     @Test
-    void aThousandInstancesOutliveTwoKillsOfTheLeaderWithinAMinute() {
-        long endNanos = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+    void aThousandInstancesOutliveTwoKillsOfTheLeader() {
         List<Registration> registrations = register();
         Map<String, Long> granted = leases(registrations);
         for (int kill = 0; kill < 2; kill++) {
@@ -78,7 +77,8 @@ class OutageClusterTest {
                             .hasValueSatisfying(
                                     status -> assertThat(status.ready()).isTrue()));
         }
-        elapse(Duration.ofNanos(endNanos - System.nanoTime()));
+        // The grace of the last leader is over: a lease that is no longer renewed lapses within a TTL.
+        elapse(TTL.multipliedBy(2));
         assertNothingWasLost(granted, registrations);
     }
 

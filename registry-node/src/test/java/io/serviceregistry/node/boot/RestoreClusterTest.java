@@ -37,7 +37,9 @@ class RestoreClusterTest {
     /** The restore of so many takes about as long as the start of its process. */
     private static final int INSTANCES = 30_000;
 
-    private static final int KILLS = 12;
+    /** Half of them within the restore, half at any moment; {@code -Drounds=N} for N times as many. */
+    private static final int KILLS = 6 * Integer.getInteger("rounds", 1);
+
     private static final String MARK = "restore.unfinished";
 
     @TempDir

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.config.TlsMode;
+import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -452,14 +454,13 @@ class SmallRegistryTest {
 
         @Test
         void areAllThere() throws Exception {
-            door.log.change(registry -> {
-                for (int i = 0; i < 2_500; i++) {
-                    registry.apply(Fixtures.register("s-" + i + "/i-1"));
-                }
-            });
+            // Three pages. In one entry, as the whole state is checked after each.
+            door.log.change(registry -> registry.applyTogether(IntStream.range(0, 2_100)
+                    .mapToObj(i -> Fixtures.register("s-" + i + "/i-1"))
+                    .toArray(Command[]::new)));
             JsonNode counts = door.json(door.get("/services"));
-            assertThat(counts.get("total_services").asInt()).isEqualTo(2_500);
-            assertThat(counts.get("services").size()).isEqualTo(2_500);
+            assertThat(counts.get("total_services").asInt()).isEqualTo(2_100);
+            assertThat(counts.get("services").size()).isEqualTo(2_100);
         }
 
         @Test
