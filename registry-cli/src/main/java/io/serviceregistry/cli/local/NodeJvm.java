@@ -8,13 +8,20 @@ import java.util.List;
  * The command line of a node.
  *
  * @param javaHome the JDK or JRE that runs it
+ * @param classes the archive of {@code registry-node/bin/class-archive}; empty for none
  */
-public record NodeJvm(Path javaHome) {
+public record NodeJvm(Path javaHome, String classes) {
     private static final String MAIN = "io.serviceregistry.node.boot.Main";
 
-    /** The Java that runs this program. */
+    /** Without an archive of classes. */
+    public NodeJvm(Path javaHome) {
+        this(javaHome, "");
+    }
+
+    /** The Java that runs this program, with the archive that {@code bin/registryctl} has found for it. */
     public static NodeJvm ofThisProcess() {
-        return new NodeJvm(Path.of(System.getProperty("java.home", "")));
+        return new NodeJvm(
+                Path.of(System.getProperty("java.home", "")), System.getProperty("registryctl.node-classes", ""));
     }
 
     /** The command that becomes the node. */
@@ -41,6 +48,10 @@ public record NodeJvm(Path javaHome) {
         // From Java 24 on, Netty's use of both is reported at every start unless it is allowed. Java 17 takes the flags
         // too.
         command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow"));
+        if (!classes.isEmpty()) {
+            // It fits a node's own jars where they are hard links: a JVM compares files, not their names.
+            command.addAll(List.of("-XX:SharedArchiveFile=" + classes, "-Xlog:cds*=off"));
+        }
         command.add("-cp");
         command.add(lib.resolve("*").toString());
         command.add(MAIN);
