@@ -133,6 +133,12 @@
         </dependency>
         <dependency>
           <groupId>io.serviceregistry</groupId>
+          <artifactId>registry-node</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.serviceregistry</groupId>
           <artifactId>registry-client</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

@@ -1,17 +1,15 @@
 package io.serviceregistry.bench.cluster;
 
-import io.serviceregistry.client.cluster.ClassArchive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A cluster for all classes that are to measure one. What a test registers has names of its own. */
 public final class ThreeNodes implements AutoCloseable {
     private final Path directory = temporaryDirectory();
-    private final RegistryCluster cluster = new RegistryCluster(3, directory, java(), "");
+    private final RegistryCluster cluster = new RegistryCluster(3, directory, BuiltNode.java(), "");
 
     ThreeNodes() {
         cluster.start();
@@ -26,15 +24,6 @@ public final class ThreeNodes implements AutoCloseable {
     public void close() {
         cluster.close();
         DirectoryTree.delete(directory);
-    }
-
-    private static NodeJava java() {
-        // The tests run in the module's directory.
-        Path checkout = Path.of("..").toAbsolutePath().normalize();
-        NodeJava java = NodeJava.ofCheckout(checkout).startedOften();
-        List<String> flags = new ArrayList<>(java.flags());
-        flags.add(new ClassArchive(checkout.resolve("registry-node/target/dist/lib")).flag());
-        return java.withFlags(flags);
     }
 
     private static Path temporaryDirectory() {

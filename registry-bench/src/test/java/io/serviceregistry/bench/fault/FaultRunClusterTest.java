@@ -2,7 +2,7 @@ package io.serviceregistry.bench.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.bench.cluster.NodeJava;
+import io.serviceregistry.bench.cluster.BuiltNode;
 import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -23,12 +23,7 @@ class FaultRunClusterTest {
 
     @Test
     void promisesHoldWhileLeadersFail() {
-        FaultPlan plan = FaultPlan.of(
-                        SEED,
-                        NodeJava.ofCheckout(Path.of("..").toAbsolutePath().normalize())
-                                .startedOften(),
-                        directory)
-                .withFaults(1, 1, 1);
+        FaultPlan plan = FaultPlan.of(SEED, BuiltNode.java(), directory).withFaults(1, 1, 1);
         System.out.println(
                 "seed " + SEED + "; again, and longer: registry-bench/bin/registry-bench faults --seed " + SEED);
         Report report = FaultRun.run(plan, Scenario.leader(plan), System.out::println);

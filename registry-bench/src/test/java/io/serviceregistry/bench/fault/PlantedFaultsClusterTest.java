@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.serviceregistry.bench.check.Violation;
+import io.serviceregistry.bench.cluster.BuiltNode;
 import io.serviceregistry.bench.cluster.NetworkNamespaces;
 import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.PowerDisks;
@@ -28,8 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "planted.faults", matches = "true")
 class PlantedFaultsClusterTest {
     private static final long SEED = Long.getLong("seed", 3);
-    private static final NodeJava SOUND =
-            NodeJava.ofCheckout(Path.of("..").toAbsolutePath().normalize()).startedOften();
+    private static final NodeJava SOUND = BuiltNode.java();
     private static final PlantedBugs FOUND = new PlantedBugs("three real nodes");
     private static final int MANY_LATE = 300; // some of them must come right after the death of a leader
     private static final int CUTS = 12;

@@ -2,7 +2,7 @@ package io.serviceregistry.bench.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.bench.cluster.NodeJava;
+import io.serviceregistry.bench.cluster.BuiltNode;
 import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,10 +23,7 @@ class WatchRunClusterTest {
 
     @Test
     void everyWatchTellsWhatHappenedWhileNodesAreKilled() {
-        FaultPlan plan = FaultPlan.of(
-                SEED,
-                NodeJava.ofCheckout(Path.of("..").toAbsolutePath().normalize()).startedOften(),
-                directory);
+        FaultPlan plan = FaultPlan.of(SEED, BuiltNode.java(), directory);
         System.out.println("seed " + SEED
                 + "; again, and longer: registry-bench/bin/registry-bench faults --scenario watch --seed " + SEED);
         Report report = WatchRun.run(plan, Duration.ofSeconds(30), System.out::println);

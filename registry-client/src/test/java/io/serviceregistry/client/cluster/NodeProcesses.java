@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.client.NewMember;
 import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.node.testkit.ClassArchive;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +27,7 @@ import java.util.function.UnaryOperator;
  */
 public final class NodeProcesses implements AutoCloseable {
     private static final Path DISTRIBUTION = checkout().resolve("registry-node/target/dist/lib");
-    private static final ClassArchive CLASSES = new ClassArchive(DISTRIBUTION);
+    private static final List<String> CLASSES = ClassArchive.flags(checkout());
 
     private record Member(String id, int grpcPort, int peerPort, int raftPort) {}
 
@@ -142,15 +143,13 @@ public final class NodeProcesses implements AutoCloseable {
             Files.createDirectories(directory);
             Path config = Files.writeString(directory.resolve(id + ".yaml"), config(id));
             File log = directory.resolve(id + ".log").toFile();
-            List<String> command = List.of(
+            List<String> command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xms64m",
                     "-Xmx384m",
                     "-XX:+UseSerialGC", // these two: started often, and for a short time
                     "-XX:TieredStopAtLevel=1",
                     "-XX:+ExitOnOutOfMemoryError",
-                    CLASSES.flag(),
-                    "-Xlog:cds*=off", // or warnings about the archive follow a node's last words
                     "-Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false",
                     "--enable-native-access=ALL-UNNAMED",
                     "-Dsun.misc.unsafe.memory.access=allow",
@@ -158,7 +157,8 @@ public final class NodeProcesses implements AutoCloseable {
                     DISTRIBUTION.resolve("*").toString(),
                     "io.serviceregistry.node.boot.Main",
                     "--config",
-                    config.toString());
+                    config.toString()));
+            command.addAll(1, CLASSES);
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
@@ -229,7 +229,6 @@ public final class NodeProcesses implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.values().stream().filter(Process::isAlive).findFirst().ifPresent(node -> CLASSES.leaveIt(node.pid()));
         processes.values().forEach(Process::destroyForcibly);
         for (String id : processes.keySet()) {
             kill(id);

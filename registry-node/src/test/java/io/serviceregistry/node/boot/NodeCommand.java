@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.node.testkit.ClassArchive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,6 +19,8 @@ import java.util.concurrent.TimeUnit;
  * @param directory for their configurations, their data and what they say
  */
 record NodeCommand(Path directory) {
+    private static final List<String> CLASSES = ClassArchive.flags(Path.of(".."));
+
     /** How a process ended. */
     record Ended(int exitCode, List<String> errorLines) {}
 
@@ -63,6 +66,7 @@ record NodeCommand(Path directory) {
                 Path.of("target", "dist", "lib").toAbsolutePath() + "/*:"
                         + Path.of("target", "test-classes").toAbsolutePath(),
                 program.getName()));
+        command.addAll(1, CLASSES);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectError(errors().toFile());
     }
