@@ -77,6 +77,18 @@
   </build>
 
   <profiles>
+    <!-- One at a time: these long forms judge what node processes bear. -->
+    <profile>
+      <id>long-form</id>
+      <activation>
+        <property>
+          <name>long.form</name>
+        </property>
+      </activation>
+      <properties>
+        <cluster.test.forks>1</cluster.test.forks>
+      </properties>
+    </profile>
     <!-- What tests need, and what is checked: `mvn -Dquick` does without. -->
     <profile>
       <id>checks</id>
