@@ -2,6 +2,7 @@ package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.RegistryCalls;
+import io.serviceregistry.client.internal.model.AccessMapper;
 import io.serviceregistry.client.internal.model.AnswerMapper;
 import io.serviceregistry.client.internal.model.RequestMapper;
 import io.serviceregistry.proto.v1.AddMemberRequest;
@@ -13,6 +14,10 @@ import io.serviceregistry.proto.v1.ReleaseHoldResponse;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
 import io.serviceregistry.proto.v1.RemoveMemberResponse;
 import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.RevokeGrantRequest;
+import io.serviceregistry.proto.v1.RevokeGrantResponse;
+import io.serviceregistry.proto.v1.SetAccessModeResponse;
+import io.serviceregistry.proto.v1.SetGrantResponse;
 import io.serviceregistry.proto.v1.SetOverrideResponse;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
 import io.serviceregistry.proto.v1.TransferLeadershipResponse;
@@ -166,6 +171,47 @@ public final class AsyncRegistryClient {
         return calls().transferLeadership(request)
                 .thenApply(TransferLeadershipResponse::getHeader)
                 .thenApply(AnswerMapper::header);
+    }
+
+    /** Who this client is to the registry, and what it may do. */
+    public CompletableFuture<Identity> whoAmI() {
+        return calls().whoAmI().thenApply(AccessMapper::identity);
+    }
+
+    /** Sets or replaces a grant. */
+    public CompletableFuture<AnswerHeader> setGrant(GrantRequest grant) {
+        return calls().setGrant(AccessMapper.setGrant(grant))
+                .thenApply(SetGrantResponse::getHeader)
+                .thenApply(AnswerMapper::header);
+    }
+
+    /** Takes a grant away; a token is void with it. */
+    public CompletableFuture<AnswerHeader> revokeGrant(String who) {
+        return calls().revokeGrant(RevokeGrantRequest.newBuilder().setWho(who))
+                .thenApply(RevokeGrantResponse::getHeader)
+                .thenApply(AnswerMapper::header);
+    }
+
+    /** A page of the grants; the first for an empty page token. */
+    public CompletableFuture<GrantPage> listGrants(String pageToken, ReadOptions read) {
+        return calls().listGrants(AccessMapper.listGrants(pageToken, read)).thenApply(AccessMapper::grants);
+    }
+
+    /** Closes the registry, or opens it. */
+    public CompletableFuture<AnswerHeader> setAccessMode(AccessMode mode) {
+        return calls().setAccessMode(AccessMapper.setAccessMode(mode))
+                .thenApply(SetAccessModeResponse::getHeader)
+                .thenApply(AnswerMapper::header);
+    }
+
+    /** Who lacks a right at the node of an address, "host:port": each node knows its own callers. */
+    public CompletableFuture<MissingRights> listMissingRights(String address) {
+        return calls().listMissingRights(address).thenApply(AccessMapper::missingRights);
+    }
+
+    /** Who changed the instances of a service, and why. */
+    public CompletableFuture<HistoryPage> listHistory(HistoryQuery query) {
+        return calls().listHistory(AccessMapper.listHistory(query)).thenApply(AccessMapper::history);
     }
 
     private RegistryCalls calls() {

@@ -13,9 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientTls {
     private final @Nullable Path roots;
+    private final @Nullable Path certificate;
+    private final @Nullable Path key;
 
-    private ClientTls(@Nullable Path roots) {
+    private ClientTls(@Nullable Path roots, @Nullable Path certificate, @Nullable Path key) {
         this.roots = roots;
+        this.certificate = certificate;
+        this.key = key;
     }
 
     /**
@@ -23,12 +27,31 @@ public final class ClientTls {
      * change counts for new connections. While the file is missing or broken, the former roots stay.
      */
     public static ClientTls trusting(Path roots) {
-        return new ClientTls(Objects.requireNonNull(roots, "roots"));
+        return new ClientTls(Objects.requireNonNull(roots, "roots"), null, null);
     }
 
     /** Trusts what the JVM trusts when the client is built: its {@code cacerts}, or {@code javax.net.ssl.trustStore}. */
     public static ClientTls trustingJvmRoots() {
-        return new ClientTls(null);
+        return new ClientTls(null, null, null);
+    }
+
+    /**
+     * Also shows a certificate, whose URI {@code spiffe://...} names the caller. Both files are PEM, may be one, and are read again as
+     * the roots are. The key is RSA, EC or Ed25519, without a password.
+     */
+    public ClientTls withCertificate(Path certificate, Path key) {
+        return new ClientTls(
+                roots, Objects.requireNonNull(certificate, "certificate"), Objects.requireNonNull(key, "key"));
+    }
+
+    /** The file of the client's certificate; empty when it shows none. */
+    public Optional<Path> certificate() {
+        return Optional.ofNullable(certificate);
+    }
+
+    /** The file of that certificate's key. */
+    public Optional<Path> key() {
+        return Optional.ofNullable(key);
     }
 
     /** The file of the roots; empty for those of the JVM. */
@@ -38,16 +61,20 @@ public final class ClientTls {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof ClientTls tls && Objects.equals(roots, tls.roots);
+        return other instanceof ClientTls tls
+                && Objects.equals(roots, tls.roots)
+                && Objects.equals(certificate, tls.certificate)
+                && Objects.equals(key, tls.key);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hashCode(roots);
+        return Objects.hash(roots, certificate, key);
     }
 
     @Override
     public String toString() {
-        return "TLS trusting " + (roots == null ? "the JVM's roots" : roots);
+        return "TLS trusting " + (roots == null ? "the JVM's roots" : roots)
+                + (certificate == null ? "" : ", showing " + certificate);
     }
 }

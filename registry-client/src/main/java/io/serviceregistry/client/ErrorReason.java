@@ -69,5 +69,17 @@ public enum ErrorReason {
     /** The client was closed, or the caller stopped waiting. */
     CANCELLED,
     /** An answer that names no reason this library knows; the cause tells more. */
-    UNRECOGNIZED
+    UNRECOGNIZED,
+    /** The token is wrong, revoked or expired; or the call has none and needs one. */
+    UNAUTHENTICATED,
+    /** The caller lacks a right. */
+    PERMISSION_DENIED,
+    /** The stream of a watch has ended because its caller's rights have changed; the watch resumes. */
+    PERMISSION_CHANGED,
+    /** There is no such grant. */
+    GRANT_NOT_FOUND,
+    /** Another token has this name. */
+    TOKEN_EXISTS,
+    /** There are as many grants as there may be. */
+    TOO_MANY_GRANTS
 }

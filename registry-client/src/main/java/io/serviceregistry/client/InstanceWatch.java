@@ -50,7 +50,7 @@ public final class InstanceWatch implements AutoCloseable {
      *
      * @return what matches then
      * @throws UnavailableException if the timeout passed first
-     * @throws RegistryException if the registry refused the query: as the registry said
+     * @throws RegistryException if the registry refused the query or the caller: as the registry said
      * @throws IllegalStateException if it is closed
      */
     public WatchedInstances awaitSynced(Duration timeout) {
@@ -60,7 +60,7 @@ public final class InstanceWatch implements AutoCloseable {
 
     /**
      * Completes with what matches once it follows for the first time, on a thread of the client's that may block; fails with a
-     * {@link RegistryException} when the registry refuses the query, and with {@link IllegalStateException} when it is closed
+     * {@link RegistryException} when the registry refuses the query or the caller, and with {@link IllegalStateException} when it is closed
      * before. Cancelling it ends nothing.
      */
     public CompletableFuture<WatchedInstances> synced() {

@@ -2,7 +2,7 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The registry, or the service, holds as many instances as it may. Nothing was applied. */
+/** The registry, or the service, holds as many instances, overrides or grants as it may. Nothing was applied. */
 public final class LimitExceededException extends RegistryException {
 
     private static final long serialVersionUID = 1L;

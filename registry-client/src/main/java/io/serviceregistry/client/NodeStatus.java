@@ -24,6 +24,7 @@ import java.util.List;
  * @param featureLevel the feature level of the state, from 1: how much of what its nodes understand the cluster uses
  * @param supportedFeatureLevel the highest feature level that the node understands, from 1
  * @param tls how it uses TLS
+ * @param accessMode whether it asks callers for rights
  */
 public record NodeStatus(
         AnswerHeader header,
@@ -43,10 +44,53 @@ public record NodeStatus(
         StateAgreement agreement,
         int featureLevel,
         int supportedFeatureLevel,
-        TlsStatus tls) {
+        TlsStatus tls,
+        AccessMode accessMode) {
 
     public NodeStatus {
         heldServices = List.copyOf(heldServices);
+    }
+
+    /** Of a node that is open. */
+    public NodeStatus(
+            AnswerHeader header,
+            String version,
+            boolean ready,
+            String notReadyReason,
+            long term,
+            long commitIndex,
+            String stateDigest,
+            long instances,
+            long leases,
+            long services,
+            List<String> heldServices,
+            Duration uptime,
+            long snapshotIndex,
+            Duration diskSlow,
+            StateAgreement agreement,
+            int featureLevel,
+            int supportedFeatureLevel,
+            TlsStatus tls) {
+        this(
+                header,
+                version,
+                ready,
+                notReadyReason,
+                term,
+                commitIndex,
+                stateDigest,
+                instances,
+                leases,
+                services,
+                heldServices,
+                uptime,
+                snapshotIndex,
+                diskSlow,
+                agreement,
+                featureLevel,
+                supportedFeatureLevel,
+                tls,
+                AccessMode.OPEN);
     }
 
     /** Of a node without TLS. */

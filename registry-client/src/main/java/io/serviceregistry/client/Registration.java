@@ -5,6 +5,7 @@ import io.serviceregistry.client.internal.lease.KeptRegistration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -32,6 +33,11 @@ public final class Registration implements AutoCloseable {
         return kept.state().current();
     }
 
+    /** Why the registry refuses the caller; empty again once it is registered. It tries on, every 10 s at least. */
+    public Optional<AccessRefusedException> refusal() {
+        return kept.state().refusal();
+    }
+
     /** What it wants the registry to know of the instance. */
     public InstanceSpec spec() {
         return kept.spec();
@@ -47,6 +53,7 @@ public final class Registration implements AutoCloseable {
      *
      * @return the lease, and the revision at which it was registered: a read at that revision or later shows it
      * @throws UnavailableException if the timeout passed first
+     * @throws AccessRefusedException at once, while the registry refuses the caller
      * @throws LeaseReplacedException if it is fenced
      * @throws RegistryException if the registry refused it for good: as the registry said
      * @throws IllegalStateException if it is closed
@@ -56,7 +63,9 @@ public final class Registration implements AutoCloseable {
         try {
             state = kept.state()
                     .await(
-                            current -> current instanceof RegistrationState.Registered || current.isFinal(),
+                            current -> current instanceof RegistrationState.Registered
+                                    || current.isFinal()
+                                    || refusal().isPresent(),
                             timeout.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -67,7 +76,7 @@ public final class Registration implements AutoCloseable {
 
     /**
      * Completes with the lease once it is registered for the first time, on a thread of the client's that may block; fails as
-     * {@link #awaitRegistered} throws, when it ends before that. Cancelling it ends nothing.
+     * {@link #awaitRegistered} throws, when it ends or is refused before that. Cancelling it ends nothing.
      */
     public CompletableFuture<RegistrationState.Registered> registered() {
         return kept.settled().thenApply(state -> registeredOrThrow(state, ""));
@@ -86,6 +95,10 @@ public final class Registration implements AutoCloseable {
         }
         if (state instanceof RegistrationState.Closed) {
             throw new IllegalStateException("registration: closed (expected: open)");
+        }
+        Optional<AccessRefusedException> refusal = refusal();
+        if (refusal.isPresent()) {
+            throw refusal.get();
         }
         throw Overdue.because(
                 spec().key() + " is not registered" + when, kept.trouble().orElse(null));

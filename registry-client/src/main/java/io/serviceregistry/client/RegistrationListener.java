@@ -10,6 +10,13 @@ public interface RegistrationListener {
     default void stateChanged(RegistrationState previous, RegistrationState current) {}
 
     /**
+     * The registry has begun to refuse the caller. The registration tries on, as Registering or Unreachable, until it is Registered.
+     *
+     * @param refusal what the registry said
+     */
+    default void refused(AccessRefusedException refusal) {}
+
+    /**
      * The lease had lapsed, so that others saw the instance as LAPSED for a while, and a renewal revived it.
      *
      * @param leaseId the lease, which goes on

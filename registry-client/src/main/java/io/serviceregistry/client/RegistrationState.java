@@ -39,7 +39,8 @@ public sealed interface RegistrationState {
     record Registered(long leaseId, long revision) implements RegistrationState {}
 
     /**
-     * Registered, but no node answers renewals; trying, for as long as it takes. Whether the lease has lapsed cannot be
+     * Registered, but no node answers renewals, or they {@linkplain Registration#refusal refuse the caller};
+     * trying, for as long as it takes. Whether the lease has lapsed cannot be
      * known from here: registry time stands still while the cluster hears nobody.
      *
      * @param leaseId the lease

@@ -2,6 +2,7 @@ package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.backup.BackupReader;
+import io.serviceregistry.client.internal.channel.BearerToken;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +48,8 @@ public final class RegistryClient implements AutoCloseable {
     private final ClientRuntime runtime;
     private final AsyncRegistryClient async;
 
-    private RegistryClient(ClientConfig config) {
-        this.runtime = new ClientRuntime(config);
+    private RegistryClient(ClientConfig config, @Nullable BearerToken token) {
+        this.runtime = new ClientRuntime(config, token);
         this.async = new AsyncRegistryClient(runtime);
     }
 
@@ -314,6 +316,55 @@ public final class RegistryClient implements AutoCloseable {
         return transferLeadership("");
     }
 
+    /** Who this client is to the registry, and what it may do. */
+    public Identity whoAmI() {
+        return join(async.whoAmI(), false);
+    }
+
+    /**
+     * Sets or replaces a grant.
+     *
+     * @throws TokenExistsException if another token has the name of a new one
+     * @throws GrantNotFoundException if it is for a token that is not there
+     * @throws LimitExceededException if there are as many as there may be
+     */
+    public AnswerHeader setGrant(GrantRequest grant) {
+        return join(async.setGrant(grant), true);
+    }
+
+    /**
+     * Takes a grant away; a token is void with it.
+     *
+     * @throws GrantNotFoundException if there is none
+     */
+    public AnswerHeader revokeGrant(String who) {
+        return join(async.revokeGrant(who), true);
+    }
+
+    /** A page of the grants; the first for an empty page token. */
+    public GrantPage listGrants(String pageToken, ReadOptions read) {
+        return join(async.listGrants(pageToken, read), false);
+    }
+
+    /**
+     * Closes the registry, or opens it.
+     *
+     * @throws InvalidFieldException if it is to be opened at a node with {@code auth.mode: closed}
+     */
+    public AnswerHeader setAccessMode(AccessMode mode) {
+        return join(async.setAccessMode(mode), true);
+    }
+
+    /** Who lacks a right at the node of an address, "host:port": each node knows its own callers. */
+    public MissingRights listMissingRights(String address) {
+        return join(async.listMissingRights(address), false);
+    }
+
+    /** Who changed the instances of a service, and why. */
+    public HistoryPage listHistory(HistoryQuery query) {
+        return join(async.listHistory(query), false);
+    }
+
     /**
      * Writes a backup of the whole registry into a file that is there, in place of its content: the state at one log index, as any
      * node gives it. A node that is lost on the way is replaced by another, from the beginning. On return the file is whole, verified, and
@@ -395,6 +446,7 @@ public final class RegistryClient implements AutoCloseable {
         private @Nullable Duration attemptTimeout;
         private boolean learnMembers = true;
         private @Nullable ClientTls tls;
+        private @Nullable BearerToken token;
 
         private Builder() {}
 
@@ -451,9 +503,29 @@ public final class RegistryClient implements AutoCloseable {
         }
 
         /**
+         * Sends a token of the registry, or a JWT. In plaintext it goes to loopback alone: other nodes count as unreachable.
+         *
+         * @param token asked for each attempt and each stream, by any thread; must not block
+         */
+        public Builder token(Supplier<String> token) {
+            this.token = BearerToken.of(Objects.requireNonNull(token, "token"));
+            return this;
+        }
+
+        /**
+         * As {@link #token}, from a file: a change counts for the next call. While the file is missing or empty, the former token stays.
+         *
+         * @throws IllegalArgumentException if the file holds no token now
+         */
+        public Builder tokenFile(Path file) {
+            this.token = BearerToken.in(file);
+            return this;
+        }
+
+        /**
          * Makes the client. Connects to nobody yet.
          *
-         * @throws IllegalArgumentException if an address or a duration makes no sense, or the roots cannot be read
+         * @throws IllegalArgumentException if an address or a duration makes no sense, or the files of TLS cannot be read
          */
         public RegistryClient build() {
             Duration attempt = attemptTimeout;
@@ -463,7 +535,7 @@ public final class RegistryClient implements AutoCloseable {
                 attempt = atLeast.compareTo(LONGEST_DEFAULT_ATTEMPT) < 0 ? atLeast : LONGEST_DEFAULT_ATTEMPT;
             }
             return new RegistryClient(
-                    new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers, tls));
+                    new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers, tls), token);
         }
     }
 }

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call to the registry did not work out. Subclasses name what the caller can act upon; this class itself stands for
- * the rest, such as a refused permission.
+ * the rest, such as a reason that is newer than this library.
  *
  * <p>Every exception tells whether the call may have taken effect ({@link #outcome()}) and whether it is safe to make
  * it again ({@link #isRetrySafe()}). By the time a caller sees one, the library has already retried what it may.

@@ -11,5 +11,7 @@ public enum RenewalStatus {
     /** Not known: removed, or never granted. Register again, naming the former lease. */
     UNKNOWN,
     /** An outcome that this library is too old to know. */
-    UNRECOGNIZED
+    UNRECOGNIZED,
+    /** Not renewed: the caller lacks REGISTER on its service. */
+    DENIED
 }

@@ -61,7 +61,7 @@ public final class ServiceView implements AutoCloseable {
      *
      * @return what it knows then
      * @throws UnavailableException if the timeout passed first
-     * @throws RegistryException if the registry refused the query: as the registry said
+     * @throws RegistryException if the registry refused the query or the caller: as the registry said
      * @throws IllegalStateException if it is closed
      */
     public ServiceSnapshot awaitSynced(Duration timeout) {
@@ -71,7 +71,7 @@ public final class ServiceView implements AutoCloseable {
 
     /**
      * Completes with what it knows once it follows the registry for the first time, on a thread of the client's that may block;
-     * fails with a {@link RegistryException} when the registry refuses the query, and with {@link IllegalStateException} when it
+     * fails with a {@link RegistryException} when the registry refuses the query or the caller, and with {@link IllegalStateException} when it
      * is closed before. Cancelling it ends nothing.
      */
     public CompletableFuture<ServiceSnapshot> synced() {

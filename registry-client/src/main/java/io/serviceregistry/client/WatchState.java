@@ -1,6 +1,7 @@
 package io.serviceregistry.client;
 
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,13 @@ public sealed interface WatchState {
     /** Whether the state never changes again. */
     default boolean isFinal() {
         return false;
+    }
+
+    /** Why the registry refused the caller at the last attempt. The watch is Connecting then, and tries on, every 10 s at least. */
+    default Optional<AccessRefusedException> refusal() {
+        return this instanceof Connecting connecting && connecting.cause() instanceof AccessRefusedException refusal
+                ? Optional.of(refusal)
+                : Optional.empty();
     }
 
     /**

@@ -4,7 +4,11 @@ import static io.serviceregistry.client.testkit.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.pkitesting.X509Bundle;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.ServerTls;
@@ -112,6 +116,35 @@ class ClientTlsTest {
     }
 
     @Test
+    void aNewCertificateOfTheClientCountsWithoutARestart() throws Exception {
+        X509Bundle server = ca.node("c", "n1");
+        SslContext tls = GrpcSslContexts.configure(
+                        SslContextBuilder.forServer(server.getKeyPair().getPrivate(), server.getCertificatePath()),
+                        SslProvider.JDK)
+                .trustManager(ca.root().getCertificate())
+                .clientAuth(ClientAuth.REQUIRE)
+                .build();
+        ScriptedNode node = opened(new ScriptedNode("n1", settings -> settings.sslContext(tls)));
+        Path own = ownFile("own.pem", new Authority());
+        RegistryClient client = opened(builder(node)
+                .tls(ClientTls.trusting(roots).withCertificate(own, own))
+                .build());
+        assertThatThrownBy(() -> client.status(node.address())).isInstanceOf(UnavailableException.class);
+
+        ownFile("own.pem", ca);
+
+        assertThat(client.discover(PAYMENTS).instances()).isEmpty();
+    }
+
+    @Test
+    void theKeyOfAnotherCertificateIsRefusedAtOnce() throws Exception {
+        ClientTls tls = ClientTls.trusting(roots).withCertificate(ownFile("a.pem", ca), ownFile("b.pem", ca));
+
+        assertThatThrownBy(builder().addresses("localhost:1").tls(tls)::build)
+                .hasMessageContaining("b.pem is damaged, or of another certificate");
+    }
+
+    @Test
     void watchesAndRegistrationsOutliveAgedConnections() throws Exception {
         SslContext tls = ServerTls.of(ca.node("c", "n1"));
         ScriptedNode node = opened(new ScriptedNode(
@@ -145,6 +178,11 @@ class ClientTlsTest {
         node.script(request -> request instanceof StatusRequest ? answer : node.obey(request));
         assertThat(client.status(node.address()).tls())
                 .isEqualTo(new TlsStatus(TlsMode.UNRECOGNIZED, Instant.ofEpochMilli(7), true));
+    }
+
+    private Path ownFile(String name, Authority issuer) throws Exception {
+        X509Bundle own = issuer.issue(Authority.request("spiffe://c/workload/payments"));
+        return Files.writeString(roots.resolveSibling(name), own.getCertificatePEM() + own.getPrivateKeyPEM());
     }
 
     private static void assertRefused(RegistryClient client, String words) {

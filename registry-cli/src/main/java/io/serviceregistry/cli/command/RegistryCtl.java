@@ -30,7 +30,7 @@ import picocli.CommandLine.ScopeType;
             "3:not found",
             "4:unavailable; nothing was applied",
             "5:indeterminate: it may have been applied",
-            "6:fenced: a newer registration holds the instance"
+            "6:fenced: a newer registration holds the instance", "7:refused: no valid token, or a missing right"
         })
 public final class RegistryCtl extends CommandGroup {
     private static final char UNREADABLE = '\uFFFD';

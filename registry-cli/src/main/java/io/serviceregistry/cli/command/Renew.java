@@ -68,6 +68,11 @@ final class Renew implements Callable<Integer> {
                         ExitCode.NOT_FOUND,
                         "LEASE_UNKNOWN",
                         "lease " + leaseId + " of " + instance.key() + " is not known: removed, or never granted");
+            case DENIED ->
+                throw new CliException(
+                        ExitCode.REFUSED,
+                        "PERMISSION_DENIED",
+                        "the caller lacks REGISTER on the service of lease " + leaseId);
             case UNRECOGNIZED ->
                 throw new CliException(
                         ExitCode.FAILED, "UNRECOGNIZED", "the registry gives an outcome that is too new to be known");

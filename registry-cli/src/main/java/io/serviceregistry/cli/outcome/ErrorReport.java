@@ -81,8 +81,9 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
         ErrorReason reason = refused.reason();
         return switch (reason) {
             case INVALID_FIELD, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE -> ExitCode.USAGE;
-            case INSTANCE_NOT_FOUND, LEASE_UNKNOWN, OVERRIDE_NOT_FOUND, MEMBER_NOT_FOUND -> ExitCode.NOT_FOUND;
-            case LEASE_REPLACED -> ExitCode.FENCED;
+            case INSTANCE_NOT_FOUND, LEASE_UNKNOWN, OVERRIDE_NOT_FOUND, MEMBER_NOT_FOUND, GRANT_NOT_FOUND -> ExitCode.NOT_FOUND;
+            case UNAUTHENTICATED, PERMISSION_DENIED -> ExitCode.REFUSED;
+case LEASE_REPLACED -> ExitCode.FENCED;
             case INDETERMINATE, REQUEST_TOO_OLD -> ExitCode.INDETERMINATE;
             case NO_LEADER,
                     NOT_READY,
@@ -94,7 +95,7 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
                     DEADLINE_PASSED,
                     UNREACHABLE,
                     TOO_MANY_WATCHES,
-                    WATCH_TOO_SLOW,
+                    WATCH_TOO_SLOW, PERMISSION_CHANGED,
                     TOO_MANY_REQUESTS_REMEMBERED -> ExitCode.UNAVAILABLE;
             case INSTANCE_EXISTS,
                     REVISION_MISMATCH,
@@ -103,7 +104,7 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
                     REQUEST_ID_REUSED,
                     SERVICE_NOT_HELD,
                     MEMBERSHIP_REFUSED,
-                    TOO_MANY_OVERRIDES,
+                    TOO_MANY_OVERRIDES, TOO_MANY_GRANTS, TOKEN_EXISTS,
                     FEATURE_LEVEL_TOO_LOW,
                     INTERNAL,
                     CANCELLED,

@@ -15,7 +15,9 @@ public enum ExitCode {
     /** It may have been applied, or may yet be: look before repeating it. */
     INDETERMINATE(5),
     /** A newer registration holds the instance. */
-    FENCED(6);
+    FENCED(6),
+    /** The caller has no valid token, or lacks a right; nothing was applied. */
+    REFUSED(7);
 
     private final int number;
 

@@ -242,6 +242,9 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
             return "the registry refuses to be asked for " + name() + ": "
                     + rejected.cause().getMessage();
         }
+        if (state.refusal().isPresent()) {
+            return "the registry refuses this caller: " + state.refusal().get().getMessage();
+        }
         if (known.source() == ServiceSnapshot.Source.NONE) {
             return "the registry has not been reached, and nothing is known of " + name();
         }

@@ -20,6 +20,7 @@ import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.call.RegistryCalls;
 import io.serviceregistry.client.internal.call.RegistryTime;
 import io.serviceregistry.client.internal.call.RequestIds;
+import io.serviceregistry.client.internal.channel.BearerToken;
 import io.serviceregistry.client.internal.channel.GrpcMemberSource;
 import io.serviceregistry.client.internal.channel.GrpcRenewalStreams;
 import io.serviceregistry.client.internal.channel.GrpcWatchStreams;
@@ -56,6 +57,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client's threads, channels and parts, wired together: the only class that knows them all.
@@ -90,7 +92,7 @@ public final class ClientRuntime implements AutoCloseable {
     private final OrderlyEnd orderlyEnd;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    public ClientRuntime(ClientConfig config) {
+    public ClientRuntime(ClientConfig config, @Nullable BearerToken token) {
         this.config = config;
         // First: roots that cannot be read leave no thread behind.
         TlsContexts tls = config.tls() == null ? null : new TlsContexts(config.tls());
@@ -100,7 +102,7 @@ public final class ClientRuntime implements AutoCloseable {
         listeners = Executors.newSingleThreadExecutor(daemons(config.name() + "-listener-"));
         news = new News(listeners, callbacks);
         scheduler = new DaemonScheduler(config.name() + "-keeper");
-        channels = new NodeChannels(config.addresses(), callbacks, tls);
+        channels = new NodeChannels(config.addresses(), callbacks, tls, token);
         selector = new NodeSelector(config.addresses(), new Random());
         RegistryTime registryTime = new RegistryTime();
         caller = new Caller(channels, selector, scheduler, callbacks, new Backoff(CALL_BACKOFF, random), registryTime);

@@ -44,6 +44,11 @@ public final class Backoff {
         return withinNanos(boundNanos(failures));
     }
 
+    /** The wait after a refusal that only an operator can mend: between the bound and its double. */
+    public long slowDelayNanos(int failures) {
+        return boundNanos(failures) + delayNanos(failures);
+    }
+
     /** A wait of at most so long, which somebody else has set: 0 or more. */
     public long withinNanos(long longestNanos) {
         return random.nextLong(longestNanos + 1);

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.call;
 
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.AddMemberResponse;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
@@ -14,8 +15,14 @@ import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
+import io.serviceregistry.proto.v1.ListGrantsRequest;
+import io.serviceregistry.proto.v1.ListGrantsResponse;
+import io.serviceregistry.proto.v1.ListHistoryRequest;
+import io.serviceregistry.proto.v1.ListHistoryResponse;
 import io.serviceregistry.proto.v1.ListMembersRequest;
 import io.serviceregistry.proto.v1.ListMembersResponse;
+import io.serviceregistry.proto.v1.ListMissingRightsRequest;
+import io.serviceregistry.proto.v1.ListMissingRightsResponse;
 import io.serviceregistry.proto.v1.ListNamespacesRequest;
 import io.serviceregistry.proto.v1.ListNamespacesResponse;
 import io.serviceregistry.proto.v1.ListOverridesRequest;
@@ -33,6 +40,12 @@ import io.serviceregistry.proto.v1.RemoveMemberResponse;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.proto.v1.RequestId;
+import io.serviceregistry.proto.v1.RevokeGrantRequest;
+import io.serviceregistry.proto.v1.RevokeGrantResponse;
+import io.serviceregistry.proto.v1.SetAccessModeRequest;
+import io.serviceregistry.proto.v1.SetAccessModeResponse;
+import io.serviceregistry.proto.v1.SetGrantRequest;
+import io.serviceregistry.proto.v1.SetGrantResponse;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.SetOverrideResponse;
 import io.serviceregistry.proto.v1.StatusRequest;
@@ -41,6 +54,8 @@ import io.serviceregistry.proto.v1.TransferLeadershipRequest;
 import io.serviceregistry.proto.v1.TransferLeadershipResponse;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.UpdateResponse;
+import io.serviceregistry.proto.v1.WhoAmIRequest;
+import io.serviceregistry.proto.v1.WhoAmIResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -230,6 +245,73 @@ public final class RegistryCalls implements RegistrationCalls {
                         CallKind.REPEATABLE_WRITE,
                         ReleaseHoldResponse::getHeader),
                 limits));
+    }
+
+    /** Who this client is to the registry, and what it may do. */
+    public CompletableFuture<WhoAmIResponse> whoAmI() {
+        Call<WhoAmIRequest, WhoAmIResponse> call = new Call<>(
+                AccessServiceGrpc.getWhoAmIMethod(),
+                WhoAmIRequest.getDefaultInstance(),
+                CallKind.READ,
+                WhoAmIResponse::getHeader);
+        return send(call.upToDateIf(answer -> false), limits());
+    }
+
+    /** Sets or replaces a grant. */
+    public CompletableFuture<SetGrantResponse> setGrant(SetGrantRequest.Builder request) {
+        return identified((id, limits) -> send(
+                new Call<>(
+                        AccessServiceGrpc.getSetGrantMethod(),
+                        request.setRequestId(id).build(),
+                        CallKind.REPEATABLE_WRITE,
+                        SetGrantResponse::getHeader),
+                limits));
+    }
+
+    /** Takes a grant away; a token is void with it. */
+    public CompletableFuture<RevokeGrantResponse> revokeGrant(RevokeGrantRequest.Builder request) {
+        return identified((id, limits) -> send(
+                new Call<>(
+                        AccessServiceGrpc.getRevokeGrantMethod(),
+                        request.setRequestId(id).build(),
+                        CallKind.REPEATABLE_WRITE,
+                        RevokeGrantResponse::getHeader),
+                limits));
+    }
+
+    /** A page of the grants; the first for an empty page token. */
+    public CompletableFuture<ListGrantsResponse> listGrants(ListGrantsRequest request) {
+        Call<ListGrantsRequest, ListGrantsResponse> call = new Call<>(
+                AccessServiceGrpc.getListGrantsMethod(), request, CallKind.READ, ListGrantsResponse::getHeader);
+        return send(call.upToDateIf(answer -> isLinearizable(request.getRead())), limits());
+    }
+
+    /** Closes the registry, or opens it. */
+    public CompletableFuture<SetAccessModeResponse> setAccessMode(SetAccessModeRequest.Builder request) {
+        return identified((id, limits) -> send(
+                new Call<>(
+                        AccessServiceGrpc.getSetAccessModeMethod(),
+                        request.setRequestId(id).build(),
+                        CallKind.REPEATABLE_WRITE,
+                        SetAccessModeResponse::getHeader),
+                limits));
+    }
+
+    /** Who lacks a right at the node of an address, "host:port": each node knows its own callers. */
+    public CompletableFuture<ListMissingRightsResponse> listMissingRights(String address) {
+        Call<ListMissingRightsRequest, ListMissingRightsResponse> call = new Call<>(
+                AccessServiceGrpc.getListMissingRightsMethod(),
+                ListMissingRightsRequest.getDefaultInstance(),
+                CallKind.READ,
+                ListMissingRightsResponse::getHeader);
+        return send(call.upToDateIf(answer -> false).pinnedTo(address), limits());
+    }
+
+    /** Who changed the instances of a service, and why. */
+    public CompletableFuture<ListHistoryResponse> listHistory(ListHistoryRequest request) {
+        Call<ListHistoryRequest, ListHistoryResponse> call = new Call<>(
+                AccessServiceGrpc.getListHistoryMethod(), request, CallKind.READ, ListHistoryResponse::getHeader);
+        return send(call.upToDateIf(answer -> isLinearizable(request.getRead())), limits());
     }
 
     @Override

@@ -6,9 +6,11 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
+import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.FeatureLevelTooLowException;
+import io.serviceregistry.client.GrantNotFoundException;
 import io.serviceregistry.client.IndeterminateException;
 import io.serviceregistry.client.InstanceExistsException;
 import io.serviceregistry.client.InstanceNotFoundException;
@@ -20,10 +22,14 @@ import io.serviceregistry.client.MemberNotFoundException;
 import io.serviceregistry.client.MembershipRefusedException;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.OverrideNotFoundException;
+import io.serviceregistry.client.PermissionDeniedException;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.RevisionMismatchException;
 import io.serviceregistry.client.ServiceNotHeldException;
+import io.serviceregistry.client.TokenExistsException;
+import io.serviceregistry.client.UnauthenticatedException;
 import io.serviceregistry.client.UnavailableException;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
@@ -52,11 +58,13 @@ public final class StatusMapper {
             ErrorReason.STOPPING,
             ErrorReason.TOO_MANY_WATCHES,
             ErrorReason.WATCH_TOO_SLOW,
+            ErrorReason.PERMISSION_CHANGED,
             ErrorReason.INTERNAL,
             ErrorReason.UNREACHABLE);
 
     /**
      * The answer speaks for the request, whichever of its attempts it answers: no other attempt was or will be applied.
+     * A refusal of the caller does not: it is judged before a remembered outcome, and he may have had the right a moment ago.
      */
     private static final Set<ErrorReason> DECIDED = EnumSet.of(
             ErrorReason.INVALID_FIELD,
@@ -72,6 +80,9 @@ public final class StatusMapper {
             ErrorReason.MEMBER_NOT_FOUND,
             ErrorReason.MEMBERSHIP_REFUSED,
             ErrorReason.TOO_MANY_OVERRIDES,
+            ErrorReason.GRANT_NOT_FOUND,
+            ErrorReason.TOKEN_EXISTS,
+            ErrorReason.TOO_MANY_GRANTS,
             ErrorReason.FEATURE_LEVEL_TOO_LOW);
 
     /** The node itself is in trouble, whatever the request. */
@@ -117,13 +128,17 @@ public final class StatusMapper {
             case LEASE_REPLACED -> new LeaseReplacedException(message, details, cause);
             case LEASE_UNKNOWN -> new LeaseUnknownException(message, details, cause);
             case REVISION_MISMATCH -> new RevisionMismatchException(message, details, cause);
-            case TOO_MANY_INSTANCES, REGISTRY_FULL, TOO_MANY_OVERRIDES ->
+            case TOO_MANY_INSTANCES, REGISTRY_FULL, TOO_MANY_OVERRIDES, TOO_MANY_GRANTS ->
                 new LimitExceededException(message, details, cause);
             case OVERRIDE_NOT_FOUND -> new OverrideNotFoundException(message, details, cause);
             case SERVICE_NOT_HELD -> new ServiceNotHeldException(message, details, cause);
             case MEMBER_NOT_FOUND -> new MemberNotFoundException(message, details, cause);
             case MEMBERSHIP_REFUSED -> new MembershipRefusedException(message, details, cause);
             case FEATURE_LEVEL_TOO_LOW -> new FeatureLevelTooLowException(message, details, cause);
+            case UNAUTHENTICATED -> new UnauthenticatedException(message, details, cause);
+            case PERMISSION_DENIED -> new PermissionDeniedException(message, details, cause);
+            case GRANT_NOT_FOUND -> new GrantNotFoundException(message, details, cause);
+            case TOKEN_EXISTS -> new TokenExistsException(message, details, cause);
             case INDETERMINATE, REQUEST_TOO_OLD -> new IndeterminateException(message, details, cause);
             case TOO_MANY_REQUESTS_REMEMBERED,
                     DEADLINE_PASSED,
@@ -136,6 +151,7 @@ public final class StatusMapper {
                     STOPPING,
                     TOO_MANY_WATCHES,
                     WATCH_TOO_SLOW,
+                    PERMISSION_CHANGED,
                     INTERNAL,
                     UNREACHABLE,
                     CANCELLED ->
@@ -147,6 +163,15 @@ public final class StatusMapper {
                         ? new IndeterminateException(message, details, cause)
                         : new RegistryException(message, details, cause);
         };
+    }
+
+    /** The refusal of a renewal, of which the answers in a stream give the reason alone. */
+    public static AccessRefusedException renewalRefused(String node, ErrorReason reason) {
+        ErrorDetails details = new ErrorDetails(reason, Outcome.NOT_APPLIED, false, Map.of());
+        String context = "KeepAlive at " + node;
+        return reason == ErrorReason.UNAUTHENTICATED
+                ? new UnauthenticatedException(context + ": the caller has no valid token", details, null)
+                : new PermissionDeniedException(context + ": the caller lacks REGISTER on the service", details, null);
     }
 
     /** What becomes of a call when this library itself failed in the middle: nobody knows. */
@@ -181,17 +206,23 @@ public final class StatusMapper {
 
     /**
      * Whether whoever answered is no node of the registry, such as a node's port for HTTP or for its peers: every node has had every
-     * method from the first release on.
+     * method from the first release on, except those of rights.
      */
     public static boolean isStranger(AttemptFailure failure) {
         if (errorInfo(failure).isPresent()) {
             return false;
         }
         return switch (failure.status().getCode()) {
-            case UNIMPLEMENTED -> true;
+            case UNIMPLEMENTED -> !knowsNoRights(failure);
             case UNAVAILABLE -> false; // says a proxy whose node is away
             default -> saysHttpStatus(failure) || speaksNoHttp2(failure);
         };
+    }
+
+    /** gRPC names the method that a server lacks. */
+    private static boolean knowsNoRights(AttemptFailure failure) {
+        return failure.status().getCode() == Status.Code.UNIMPLEMENTED
+                && description(failure).contains(AccessServiceGrpc.SERVICE_NAME);
     }
 
     /** gRPC has these words where an answer has no status of its own. */
@@ -211,6 +242,9 @@ public final class StatusMapper {
     }
 
     private static String text(AttemptFailure failure) {
+        if (knowsNoRights(failure)) {
+            return "the node runs an older version, which knows no rights and no history";
+        }
         return isStranger(failure)
                 ? "no node of the registry answers there, but somebody else ("
                         + description(failure).lines().findFirst().orElse("")
@@ -268,6 +302,10 @@ public final class StatusMapper {
             // INTERNAL and UNKNOWN are what gRPC makes of broken streams and of a node that failed in the middle.
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, INTERNAL, UNKNOWN -> ErrorReason.UNREACHABLE;
             case RESOURCE_EXHAUSTED -> ErrorReason.OVERLOADED;
+            case UNAUTHENTICATED -> ErrorReason.UNAUTHENTICATED;
+            case PERMISSION_DENIED -> ErrorReason.PERMISSION_DENIED;
+            case UNIMPLEMENTED -> ErrorReason.FEATURE_LEVEL_TOO_LOW; // of no stranger
+
             default -> ErrorReason.UNRECOGNIZED;
         };
     }

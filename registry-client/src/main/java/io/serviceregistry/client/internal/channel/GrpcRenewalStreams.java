@@ -1,11 +1,19 @@
 package io.serviceregistry.client.internal.channel;
 
+import static io.serviceregistry.client.ErrorReason.PERMISSION_DENIED;
+import static io.serviceregistry.client.ErrorReason.UNAUTHENTICATED;
+
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.internal.call.AttemptFailure;
+import io.serviceregistry.client.internal.call.CallKind;
 import io.serviceregistry.client.internal.call.Scheduler;
+import io.serviceregistry.client.internal.call.StatusMapper;
 import io.serviceregistry.client.internal.lease.LeaseKeeper;
 import io.serviceregistry.client.internal.lease.RenewalStreams;
 import io.serviceregistry.client.internal.model.AnswerMapper;
@@ -96,7 +104,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
 
         void cancel() {
             if (requests != null) {
-                requests.cancel("silent for too long", null);
+                requests.cancel("given up", null);
             }
         }
 
@@ -114,7 +122,14 @@ public final class GrpcRenewalStreams implements RenewalStreams {
             scheduler.execute(() -> {
                 if (streams.remove(node, this) && keeper != null) {
                     log.debug("The renewal stream to {} broke: {}", node, error.toString());
-                    keeper.broken(node);
+                    AttemptFailure failure =
+                            new AttemptFailure(Status.fromThrowable(error), Status.trailersFromThrowable(error), true);
+                    if (StatusMapper.toException(failure, CallKind.READ, "KeepAlive at " + node)
+                            instanceof AccessRefusedException refusal) {
+                        keeper.denied(node, refusal);
+                    } else {
+                        keeper.broken(node);
+                    }
                 }
             });
         }
@@ -130,6 +145,10 @@ public final class GrpcRenewalStreams implements RenewalStreams {
             }
             if (answer.getError() == ErrorReason.ERROR_REASON_UNSPECIFIED && answer.hasHeader()) {
                 to.answered(node, answer.getCorrelationId(), AnswerMapper.outcomes(answer.getExceptionsList()));
+            } else if (answer.getError() == ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
+                to.denied(node, answer.getCorrelationId(), StatusMapper.renewalRefused(node, UNAUTHENTICATED));
+            } else if (answer.getError() == ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
+                to.denied(node, answer.getCorrelationId(), StatusMapper.renewalRefused(node, PERMISSION_DENIED));
             } else {
                 log.debug("{} did not renew: {}", node, answer.getError());
                 to.refused(node, answer.getCorrelationId());

@@ -1,5 +1,7 @@
 package io.serviceregistry.client.internal.channel;
 
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,6 +40,12 @@ public record NodeAddress(String host, int port) {
     /** As a certificate names it: without a zone, and without the dot that ends an absolute name. */
     String certifiedHost() {
         return hostWithoutZone().replaceFirst("\\.$", "");
+    }
+
+    /** Whether it names this machine's loopback, without a look-up. */
+    boolean isLoopback() {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(hostWithoutZone());
+        return literal == null ? certifiedHost().equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
     }
 
     private String hostWithoutZone() {

@@ -52,6 +52,7 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
     private final Executor executor;
     private final RememberedHosts hosts;
     private final @Nullable TlsContexts tls;
+    private final @Nullable BearerToken token;
     private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
     private final LostNames names = new LostNames();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -62,15 +63,23 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
      * Channels whose callbacks run on {@code executor}; those to {@code configured} nodes are never given up.
      *
      * @param tls null for plaintext
+     * @param token null for none
      */
-    public NodeChannels(List<String> configured, Executor executor, @Nullable TlsContexts tls) {
-        this(configured, executor, tls, InetAddress::getAllByName);
+    public NodeChannels(
+            List<String> configured, Executor executor, @Nullable TlsContexts tls, @Nullable BearerToken token) {
+        this(configured, executor, tls, token, InetAddress::getAllByName);
     }
 
-    NodeChannels(List<String> configured, Executor executor, @Nullable TlsContexts tls, RememberedHosts.LookUp hosts) {
+    NodeChannels(
+            List<String> configured,
+            Executor executor,
+            @Nullable TlsContexts tls,
+            @Nullable BearerToken token,
+            RememberedHosts.LookUp hosts) {
         this.configured = Set.copyOf(configured);
         this.executor = executor;
         this.tls = tls;
+        this.token = token;
         this.hosts = new RememberedHosts(hosts);
     }
 
@@ -172,6 +181,9 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
             channel.usePlaintext();
         } else {
             channel.sslContext(tls.to(node.certifiedHost(), node.port()));
+        }
+        if (token != null) {
+            channel.intercept(token.to(node));
         }
         return channel.nameResolverFactory(names.keptFrom(NodeResolver.of(node, hosts), node))
                 .executor(executor)

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.lease;
 
+import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.Scheduler;
@@ -63,9 +64,23 @@ final class Era {
 
     /** Does it again after a while, the longer the more has failed, unless the era is over by then. */
     void retry(Runnable again) {
-        int mine = number;
         failures++;
-        scheduler.schedule(backoff.delayNanos(failures), () -> {
+        after(backoff.delayNanos(failures), again);
+    }
+
+    /** The same, and slowly when it was the caller who was refused. */
+    void retry(RegistryException error, Runnable again) {
+        failures++;
+        after(
+                error instanceof AccessRefusedException
+                        ? backoff.slowDelayNanos(failures)
+                        : backoff.delayNanos(failures),
+                again);
+    }
+
+    private void after(long delayNanos, Runnable again) {
+        int mine = number;
+        scheduler.schedule(delayNanos, () -> {
             if (number == mine) {
                 again.run();
             }

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.lease;
 
+import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.InstanceExistsException;
 import io.serviceregistry.client.InstanceNotFoundException;
@@ -7,6 +8,7 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InvalidFieldException;
 import io.serviceregistry.client.LeaseReplacedException;
 import io.serviceregistry.client.Outcome;
+import io.serviceregistry.client.PermissionDeniedException;
 import io.serviceregistry.client.RegisterCondition;
 import io.serviceregistry.client.RegistrationCounters;
 import io.serviceregistry.client.RegistrationOptions;
@@ -61,7 +63,7 @@ public final class KeptRegistration implements LeaseHolder {
     private final RegistrationOptions options;
     private final DesiredSpec desired;
     private final StateCell state;
-    private final CompletableFuture<RegistrationState> settled = new CompletableFuture<>();
+    private volatile CompletableFuture<RegistrationState> settled = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final RenewalCounts counts = new RenewalCounts();
 
@@ -116,7 +118,7 @@ public final class KeptRegistration implements LeaseHolder {
         return counts.snapshot();
     }
 
-    /** Completes with the state once it is registered for the first time, or has ended before that. From any thread. */
+    /** Completes with the state once it is registered for the first time, or has ended; fails while it is refused before that. From any thread. */
     public CompletableFuture<RegistrationState> settled() {
         return settled;
     }
@@ -241,6 +243,9 @@ public final class KeptRegistration implements LeaseHolder {
             counts.reRegistered();
             env.keeper().counts().reRegistered();
         }
+        if (leaseId == 0 && state.refusal().isPresent()) {
+            settled = new CompletableFuture<>(); // the former one has told of the refusal
+        }
         pending = null;
         failure = null;
         era.worked();
@@ -262,6 +267,9 @@ public final class KeptRegistration implements LeaseHolder {
 
     private void registerFailed(PendingRegister asked, RegistryException error) {
         failure = error;
+        if (error instanceof AccessRefusedException refusal) {
+            refused(refusal);
+        }
         asked.maybeApplied |= error.outcome() == Outcome.INDETERMINATE;
         if (error instanceof LeaseReplacedException || (error instanceof InstanceExistsException && asked.reclaiming)) {
             env.calls().answered(asked.id());
@@ -270,7 +278,7 @@ public final class KeptRegistration implements LeaseHolder {
             env.calls().answered(asked.id());
             reclaim(asked);
         } else if (asked.maybeApplied && !StatusMapper.isDecided(error)) {
-            era.retry(() -> register(asked));
+            era.retry(error, () -> register(asked));
         } else {
             env.calls().answered(asked.id());
             pending = null;
@@ -284,7 +292,7 @@ public final class KeptRegistration implements LeaseHolder {
             } else {
                 // Full, forbidden, no leader: the world may change, and a healthy process must not stay out of it.
                 log.info("Not registered {}: {}", asked.spec.key(), error.getMessage());
-                era.retry(() -> begin(asked.condition, asked.reclaiming));
+                era.retry(error, () -> begin(asked.condition, asked.reclaiming));
             }
         }
     }
@@ -295,7 +303,8 @@ public final class KeptRegistration implements LeaseHolder {
                 .setKey(lost.request.getInstance().getKey())
                 .build();
         era.during(env.calls().getInstance(who), answer -> reclaimed(lost, answer.getInstance()), error -> {
-            if (error instanceof InstanceNotFoundException) {
+            // Who may register need not be allowed to look: he goes on under the condition that nobody else is there.
+            if (error instanceof InstanceNotFoundException || error instanceof PermissionDeniedException) {
                 reclaimed(lost, null);
             } else {
                 era.retry(() -> reclaim(lost));
@@ -366,6 +375,27 @@ public final class KeptRegistration implements LeaseHolder {
                         leaseId, revision, env.wallClock().instant().minusNanos(silentNanos)));
             }
         });
+    }
+
+    @Override
+    public void denied(long deniedLeaseId, AccessRefusedException refusal) {
+        ifHeld(deniedLeaseId, () -> refused(refusal));
+    }
+
+    private void refused(AccessRefusedException refusal) {
+        boolean known = state.refusal()
+                .filter(last -> last.reason() == refusal.reason())
+                .isPresent();
+        state.refuse(refusal);
+        if (known) {
+            return;
+        }
+        log.warn("The registry refuses {}; trying on: {}", desired.current().key(), refusal.getMessage());
+        env.news().tell(() -> options.listener().refused(refusal));
+        if (leaseId == 0) {
+            CompletableFuture<RegistrationState> awaited = settled;
+            env.news().completions().execute(() -> awaited.completeExceptionally(refusal));
+        }
     }
 
     @Override

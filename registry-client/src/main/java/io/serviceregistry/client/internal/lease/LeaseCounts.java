@@ -40,6 +40,7 @@ public final class LeaseCounts {
             case RECOVERED -> recovered;
             case REPLACED -> replaced;
             case UNKNOWN -> unknown;
+            case DENIED -> refused;
             case UNRECOGNIZED -> refused; // of a later schema: not renewed, as far as this library can tell
         };
         answers.increment();

@@ -1,5 +1,7 @@
 package io.serviceregistry.client.internal.lease;
 
+import io.serviceregistry.client.AccessRefusedException;
+
 /** Hears what becomes of the renewals of a lease. Called on the scheduler's thread. */
 public interface LeaseHolder {
 
@@ -8,6 +10,9 @@ public interface LeaseHolder {
 
     /** No node has answered a renewal; the keeper goes on trying. The last renewal answered was sent at that time. */
     void unanswered(long leaseId, long lastRenewedNanos);
+
+    /** The nodes refuse the caller; the keeper goes on trying. {@link #unanswered} follows. */
+    default void denied(long leaseId, AccessRefusedException refusal) {}
 
     /** Final: a newer registration holds the instance. The keeper has dropped the lease. */
     void replaced(long leaseId);

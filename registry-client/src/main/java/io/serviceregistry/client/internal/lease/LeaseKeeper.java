@@ -1,8 +1,11 @@
 package io.serviceregistry.client.internal.lease;
 
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.internal.call.EndlessLoop;
 import io.serviceregistry.client.internal.call.Scheduler;
+import io.serviceregistry.client.internal.call.StatusMapper;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *         --answered: replaced, unknown--> dropped
  *         --an error, a broken stream, or no answer within TTL/9--> asked of the next node
  *         --every node had its turn--> waiting, for at most TTL/9
+ *         --the caller is refused--> asked of the next node, on a new stream; after all of them waiting, ever longer
  * </pre>
  *
  * <p>An answer counts whenever it comes: a slow node renews leases too. Times count from the sending of a renewal, so
@@ -51,6 +55,9 @@ public final class LeaseKeeper {
     static final long LONGEST_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** A stream that has not answered for so long is given up: its messages only pile up. */
     static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** So soon at the latest a right counts that was granted again. */
+    private static final long LONGEST_DENIED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int MAX_VOID_DUES = 1_000; // beyond one for each lease
     /** Renewals come early by up to a tenth, so that the leases of many clients do not march in step. */
@@ -136,6 +143,9 @@ public final class LeaseKeeper {
                 settle(lease, attempt, exceptions.getOrDefault(lease.id, RenewalStatus.RENEWED), chance);
             }
         }
+        if (exceptions.containsValue(RenewalStatus.DENIED)) {
+            leave(attempt.node);
+        }
         planTick();
     }
 
@@ -148,6 +158,60 @@ public final class LeaseKeeper {
                 tryNext(attempt);
                 planTick();
             });
+        }
+    }
+
+    /** A node refuses the caller: the oldest request that it has not answered, since a stream that ends names none. */
+    public void denied(String node, AccessRefusedException refusal) {
+        Attempt oldest = oldestOutstanding(node);
+        if (oldest != null) {
+            denied(node, oldest.correlationId, refusal);
+        }
+    }
+
+    /** A node refuses the caller all leases of a request. */
+    public void denied(String node, long correlationId, AccessRefusedException refusal) {
+        Attempt attempt = remove(node, correlationId);
+        if (attempt != null) {
+            counts.refused(attempt.leases.size());
+            loop.step(() -> {
+                double chance = random.nextDouble();
+                attempt.leases.forEach(lease -> deny(lease, attempt, refusal, chance));
+                leave(node);
+                planTick();
+            });
+        }
+    }
+
+    /** A refusal is believed once every stream was new: an older one carries the token of its beginning. */
+    private void deny(KeptLease lease, Attempt attempt, AccessRefusedException refusal, double chance) {
+        if (lease.dropped || lease.attempt != attempt) {
+            return;
+        }
+        lease.attempt = null;
+        lease.denials++;
+        long believed = Math.max(0, lease.denials - nodes.get().size());
+        long longest = Math.min(LONGEST_DENIED_NANOS, believed * lease.attemptNanos());
+        waitUntil(lease, loop.nowNanos() + (long) (longest * (1 + chance) / 2));
+        if (believed > 0) {
+            tell(lease, holder -> holder.denied(lease.id, refusal));
+            tell(lease, holder -> holder.unanswered(lease.id, lease.renewedNanos));
+        }
+    }
+
+    /** Ends the stream that was refused. What else is under way there has not failed, and is due again. */
+    private void leave(String node) {
+        reset(node);
+        if (current.equals(node)) {
+            current = after(node);
+        }
+        for (Attempt attempt : removeAll(node)) {
+            for (KeptLease lease : attempt.leases) {
+                if (!lease.dropped && lease.attempt == attempt) {
+                    lease.attempt = null;
+                    waitUntil(lease, loop.nowNanos());
+                }
+            }
         }
     }
 
@@ -292,6 +356,7 @@ public final class LeaseKeeper {
         counts.answered(status);
         switch (status) {
             case RENEWED, RECOVERED -> {
+                lease.denials = 0;
                 lease.attempt = null;
                 if (attempt.sentNanos - lease.renewedNanos > 0) {
                     lease.renewedNanos = attempt.sentNanos;
@@ -307,6 +372,8 @@ public final class LeaseKeeper {
                 drop(lease.id);
                 tell(lease, holder -> holder.unknown(lease.id));
             }
+            case DENIED ->
+                deny(lease, attempt, StatusMapper.renewalRefused(attempt.node, ErrorReason.PERMISSION_DENIED), chance);
             case UNRECOGNIZED -> {
                 if (lease.attempt == attempt) {
                     rest(lease, chance);
@@ -317,6 +384,10 @@ public final class LeaseKeeper {
 
     /** A node fell silent or broke off: every attempt with it has failed. */
     private void giveUp(String node) {
+        removeAll(node).forEach(this::tryNext);
+    }
+
+    private List<Attempt> removeAll(String node) {
         List<Attempt> lost = new ArrayList<>();
         for (Iterator<Attempt> all = outstanding.values().iterator(); all.hasNext(); ) {
             Attempt attempt = all.next();
@@ -328,7 +399,7 @@ public final class LeaseKeeper {
         lost.stream()
                 .filter(attempt -> !attempt.timedOut) // those that did are counted
                 .forEach(attempt -> counts.unanswered(attempt.leases.size()));
-        lost.forEach(this::tryNext);
+        return lost;
     }
 
     private @Nullable Attempt remove(String node, long correlationId) {
@@ -417,6 +488,7 @@ public final class LeaseKeeper {
         Due due; // the entry that counts; others are void
 
         boolean dropped;
+        int denials; // since it was renewed last
 
         KeptLease(long id, long ttlNanos, long renewedNanos, LeaseHolder holder) {
             this.id = id;

@@ -177,7 +177,8 @@ public final class AnswerMapper {
                         answer.hasDivergence() ? divergence(answer.getDivergence()) : null),
                 level(answer.getFeatureLevel()),
                 level(answer.getSupportedFeatureLevel()),
-                answer.hasTls() ? tls(answer.getTls()) : TlsStatus.OFF);
+                answer.hasTls() ? tls(answer.getTls()) : TlsStatus.OFF,
+                AccessMapper.mode(answer.getAccessMode()));
     }
 
     private static TlsStatus tls(io.serviceregistry.proto.v1.TlsStatus tls) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.model;
 
+import io.serviceregistry.client.AccessMode;
 import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.EffectiveStatus;
@@ -11,6 +12,7 @@ import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.TlsMode;
+import io.serviceregistry.client.Verb;
 
 /** One table for each enum that crosses the wire. */
 final class Enums {
@@ -70,6 +72,12 @@ final class Enums {
 
     static final EnumTable<io.serviceregistry.proto.v1.TlsMode, TlsMode> TLS_MODE = new EnumTable<>(
             io.serviceregistry.proto.v1.TlsMode.class, TlsMode.class, "TLS_MODE_", TlsMode.UNRECOGNIZED);
+
+    static final EnumTable<io.serviceregistry.proto.v1.Verb, Verb> VERB =
+            new EnumTable<>(io.serviceregistry.proto.v1.Verb.class, Verb.class, "VERB_", Verb.UNRECOGNIZED);
+
+    static final EnumTable<io.serviceregistry.proto.v1.AccessMode, AccessMode> ACCESS_MODE = new EnumTable<>(
+            io.serviceregistry.proto.v1.AccessMode.class, AccessMode.class, "ACCESS_MODE_", AccessMode.UNRECOGNIZED);
 
     private Enums() {}
 }

@@ -106,6 +106,9 @@ public final class HandshakeWords implements ClientInterceptor {
     }
 
     private static @Nullable TlsFailure ofPlaintext(Status status) {
+        if (status.getCause() instanceof TlsFailure withheld) {
+            return new TlsFailure(String.valueOf(withheld.getMessage()), true); // a token that was not sent
+        }
         if (causes(status).anyMatch(cause -> String.valueOf(cause.getMessage()).contains(TLS_ALERT))) {
             return new TlsFailure("the node requires TLS, and this client speaks plaintext", true);
         }

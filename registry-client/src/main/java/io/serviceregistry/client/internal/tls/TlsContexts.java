@@ -11,17 +11,20 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS context of one client, made anew as a whole when its roots change: with only another trust manager, a resumed session would
+ * The TLS context of one client, made anew as a whole when its files change: with only another trust manager, a resumed session would
  * pass a root that was removed.
  *
- * <p>Thread-safe. Connections only read a field; the file is read by who calls {@link #reload}.
+ * <p>Thread-safe. Connections only read a field; the files are read by who calls {@link #reload}.
  */
 public final class TlsContexts {
     /** For {@link #reload}: a new root should count sooner than the nodes, which look every 10 s, use a new certificate. */
@@ -29,20 +32,27 @@ public final class TlsContexts {
 
     private static final Logger log = LoggerFactory.getLogger(TlsContexts.class);
 
-    private final @Nullable Path file;
+    private final ClientTls tls;
+    private final boolean rootsMayChange;
+    private final boolean ownMayChange;
     private volatile SslContext current;
     private List<X509Certificate> roots; // guarded by this; those of current
-    private @Nullable String complaint; // guarded by this
+    private @Nullable OwnCertificate own; // guarded by this; that of current
+    private final Map<String, String> complaints = new HashMap<>(); // guarded by this
 
     /**
-     * Reads the roots.
+     * Reads the files.
      *
      * @throws IllegalArgumentException when they are of no use
      */
     public TlsContexts(ClientTls tls) {
-        file = tls.roots().orElse(null);
-        roots = file == null ? List.of() : RootsFile.read(file);
-        current = context(file, roots);
+        this.tls = tls;
+        rootsMayChange = tls.roots().filter(Files::isRegularFile).isPresent();
+        ownMayChange = Stream.of(tls.certificate(), tls.key())
+                .allMatch(file -> file.filter(Files::isRegularFile).isPresent());
+        roots = readRoots(tls);
+        own = readOwn(tls);
+        current = context(tls, roots, own);
     }
 
     /** For the connections to one node, whose certificate must name this host. */
@@ -52,34 +62,59 @@ public final class TlsContexts {
 
     /** Whether there is anything to read again: not for the JVM's roots, nor for a pipe of the shell. */
     public boolean mayChange() {
-        return file != null && Files.isRegularFile(file);
+        return rootsMayChange || ownMayChange;
     }
 
-    /** Takes the file as it is now; if it is broken, keeps the former roots and logs that once. Blocks. */
+    /** Takes the files as they are now; of broken ones it keeps the former content, and logs that once. Blocks. */
     public synchronized void reload() {
-        if (file == null) {
-            return;
+        if (rootsMayChange) {
+            attempt("the former roots stay", () -> use(readRoots(tls), own));
         }
+        if (ownMayChange) {
+            attempt("the former certificate stays", () -> use(roots, readOwn(tls)));
+        }
+    }
+
+    private void attempt(String otherwise, Runnable change) {
         try {
-            List<X509Certificate> read = RootsFile.read(file);
-            if (!read.equals(roots)) {
-                current = context(file, read);
-                roots = read;
-                log.info("{} has changed: new connections trust its {} root(s)", file, read.size());
-            }
-            complaint = null;
+            change.run();
+            complaints.remove(otherwise);
         } catch (IllegalArgumentException e) {
-            if (!Objects.equals(complaint, e.getMessage())) {
-                complaint = e.getMessage();
-                log.warn("{}; the former roots stay", complaint);
+            String complaint = String.valueOf(e.getMessage());
+            if (!complaint.equals(complaints.put(otherwise, complaint))) {
+                log.warn("{}; {}", complaint, otherwise);
             }
         }
     }
 
-    private static SslContext context(@Nullable Path file, List<X509Certificate> roots) {
+    private void use(List<X509Certificate> newRoots, @Nullable OwnCertificate newOwn) {
+        if (!newRoots.equals(roots) || !Objects.equals(newOwn, own)) {
+            current = context(tls, newRoots, newOwn);
+            roots = newRoots;
+            own = newOwn;
+            log.info("New connections use the changed files of {}", tls);
+        }
+    }
+
+    private static List<X509Certificate> readRoots(ClientTls tls) {
+        return tls.roots().map(RootsFile::read).orElse(List.of());
+    }
+
+    private static @Nullable OwnCertificate readOwn(ClientTls tls) {
+        return tls.certificate()
+                .map(file -> OwnCertificate.read(file, tls.key().orElseThrow()))
+                .orElse(null);
+    }
+
+    private static SslContext context(ClientTls tls, List<X509Certificate> roots, @Nullable OwnCertificate own) {
+        Path file = tls.roots().orElse(null);
+        SslContextBuilder client = SslContextBuilder.forClient();
+        if (own != null) {
+            client.keyManager(own.key(), own.chain());
+        }
         try {
             NodeTrust trust = file == null ? NodeTrust.ofJvm() : NodeTrust.of(roots, file);
-            return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+            return GrpcSslContexts.configure(client, SslProvider.JDK)
                     .trustManager(trust)
                     .build();
         } catch (GeneralSecurityException | IOException e) {

@@ -8,7 +8,7 @@ public final class TlsFailure extends SSLException {
 
     private final boolean certain;
 
-    TlsFailure(String words, boolean certain) {
+    public TlsFailure(String words, boolean certain) {
         super(words);
         this.certain = certain;
     }

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.watch;
 
+import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.Outcome;
@@ -80,7 +81,7 @@ public final class KeptWatch {
 
     private volatile WatchedInstances current = WatchedInstances.NONE;
     private volatile @Nullable Long freshAtNanos;
-    private final CompletableFuture<Void> synced = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> synced = new CompletableFuture<>();
     private WatchState state; // guarded by this
 
     /**
@@ -133,7 +134,7 @@ public final class KeptWatch {
         return state;
     }
 
-    /** Completes once it has followed, or exceptionally when it has ended before that; on the scheduler's thread. */
+    /** Completes once it has followed, or exceptionally when it has ended or is refused before that; on the scheduler's thread. */
     public CompletableFuture<Void> synced() {
         return synced;
     }
@@ -314,6 +315,9 @@ public final class KeptWatch {
             end(new WatchState.Rejected(error));
             return;
         }
+        if (error instanceof AccessRefusedException && state().refusal().isEmpty()) {
+            log.warn("The registry refuses the watch of {}; trying on: {}", query.services(), error.getMessage());
+        }
         if (error.reason() == ErrorReason.REVISION_IN_FUTURE) {
             watched.forgetPosition();
         }
@@ -353,6 +357,9 @@ public final class KeptWatch {
         long wait = failures == 1
                 ? env.backoff().withinNanos(spreadNanos)
                 : env.backoff().delayNanos(failures - 1);
+        if (cause instanceof AccessRefusedException) {
+            wait = env.backoff().slowDelayNanos(failures);
+        }
         loop.schedule(askedNanos + wait, () -> {
             if (number == attempt) {
                 connect();
@@ -384,6 +391,9 @@ public final class KeptWatch {
     }
 
     private void become(WatchState next) {
+        if (next instanceof WatchState.Following && synced.isCompletedExceptionally()) {
+            synced = new CompletableFuture<>(); // the former one has told of a refusal
+        }
         WatchState previous;
         synchronized (this) {
             previous = state;
@@ -397,6 +407,7 @@ public final class KeptWatch {
         } else if (next instanceof WatchState.Closed) {
             synced.completeExceptionally(new IllegalStateException("watch: closed (expected: open)"));
         }
+        next.refusal().ifPresent(synced::completeExceptionally);
         if (!previous.equals(next)) {
             observer.stateChanged(previous, next);
         }

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.FeatureLevelTooLowException;
+import io.serviceregistry.client.GrantNotFoundException;
 import io.serviceregistry.client.IndeterminateException;
 import io.serviceregistry.client.InstanceExistsException;
 import io.serviceregistry.client.InstanceNotFoundException;
@@ -17,9 +18,12 @@ import io.serviceregistry.client.MemberNotFoundException;
 import io.serviceregistry.client.MembershipRefusedException;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.OverrideNotFoundException;
+import io.serviceregistry.client.PermissionDeniedException;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.RevisionMismatchException;
 import io.serviceregistry.client.ServiceNotHeldException;
+import io.serviceregistry.client.TokenExistsException;
+import io.serviceregistry.client.UnauthenticatedException;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.testkit.Wire;
 import java.time.Duration;
@@ -44,6 +48,12 @@ class StatusMapperTest {
             Map.entry("TOO_MANY_INSTANCES", LimitExceededException.class),
             Map.entry("REGISTRY_FULL", LimitExceededException.class),
             Map.entry("OVERRIDE_NOT_FOUND", OverrideNotFoundException.class),
+            Map.entry("UNAUTHENTICATED", UnauthenticatedException.class),
+            Map.entry("PERMISSION_DENIED", PermissionDeniedException.class),
+            Map.entry("PERMISSION_CHANGED", UnavailableException.class),
+            Map.entry("GRANT_NOT_FOUND", GrantNotFoundException.class),
+            Map.entry("TOKEN_EXISTS", TokenExistsException.class),
+            Map.entry("TOO_MANY_GRANTS", LimitExceededException.class),
             Map.entry("TOO_MANY_OVERRIDES", LimitExceededException.class),
             Map.entry("FEATURE_LEVEL_TOO_LOW", FeatureLevelTooLowException.class),
             Map.entry("SERVICE_NOT_HELD", ServiceNotHeldException.class),

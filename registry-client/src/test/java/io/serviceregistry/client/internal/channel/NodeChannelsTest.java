@@ -131,7 +131,7 @@ class NodeChannelsTest {
     }
 
     private static NodeChannels channels(RememberedHosts.LookUp hosts) {
-        return new NodeChannels(List.of(), Runnable::run, null, hosts);
+        return new NodeChannels(List.of(), Runnable::run, null, null, hosts);
     }
 
     private static CompletableFuture<StatusResponse> status(NodeChannels channels, String address) {

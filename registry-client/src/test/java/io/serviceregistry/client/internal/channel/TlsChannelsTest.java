@@ -100,7 +100,7 @@ class TlsChannelsTest {
 
     private boolean isReady(String host) {
         try (NodeChannels channels = new NodeChannels(
-                List.of(), Runnable::run, tls, name -> new InetAddress[] {InetAddress.getLoopbackAddress()})) {
+                List.of(), Runnable::run, tls, null, name -> new InetAddress[] {InetAddress.getLoopbackAddress()})) {
             String address = host + ':' + NodeAddress.of(node.address()).port();
             return channels.send(
                             address,

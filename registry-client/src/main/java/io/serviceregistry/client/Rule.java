@@ -1,0 +1,73 @@
+package io.serviceregistry.client;
+
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Allows verbs on services.
+ *
+ * @param verbs at least one
+ * @param namespace a name, or the beginning of names followed by a star
+ * @param service the same
+ */
+public record Rule(Set<Verb> verbs, String namespace, String service) {
+    public Rule {
+        if (verbs.isEmpty()) {
+            throw new IllegalArgumentException("verbs: none (expected: at least one)");
+        }
+        verbs = Collections.unmodifiableSet(EnumSet.copyOf(verbs));
+        Objects.requireNonNull(namespace, "namespace");
+        Objects.requireNonNull(service, "service");
+    }
+
+    /**
+     * Reads {@code VERB[,VERB]:[NAMESPACE/]SERVICE}, such as {@code register,discover:payments}. Only {@code admin} may stand alone, so
+     * that a forgotten service never allows everything.
+     *
+     * @throws IllegalArgumentException if it has another form
+     */
+    public static Rule parse(String text) {
+        String[] parts = text.split(":", 2);
+        Set<Verb> verbs = Stream.of(parts[0].split(",", -1))
+                .map(word -> verb(word.strip(), text))
+                .collect(Collectors.toSet());
+        if (parts.length == 1 && verbs.equals(Set.of(Verb.ADMIN))) {
+            return new Rule(verbs, "*", "*");
+        }
+        List<String> names = parts.length == 1
+                ? List.of()
+                : Stream.of(parts[1].split("/", -1)).map(String::strip).toList();
+        if (names.isEmpty() || names.size() > 2 || names.contains("")) {
+            throw wrong(text, "VERB[,VERB]:[NAMESPACE/]SERVICE, such as register,discover:payments");
+        }
+        return new Rule(
+                verbs, names.size() == 1 ? InstanceKey.DEFAULT_NAMESPACE : names.get(0), names.get(names.size() - 1));
+    }
+
+    /** As {@link #parse} reads it. */
+    @Override
+    public String toString() {
+        return verbs.stream().map(verb -> verb.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(","))
+                + ':'
+                + namespace
+                + '/'
+                + service;
+    }
+
+    private static Verb verb(String word, String text) {
+        return Stream.of(Verb.values())
+                .filter(verb -> verb != Verb.UNRECOGNIZED && verb.name().equalsIgnoreCase(word))
+                .findFirst()
+                .orElseThrow(() -> wrong(text, "the verbs discover, register, operate, admin"));
+    }
+
+    private static IllegalArgumentException wrong(String text, String expected) {
+        return new IllegalArgumentException("rule: '" + text + "' (expected: " + expected + ')');
+    }
+}

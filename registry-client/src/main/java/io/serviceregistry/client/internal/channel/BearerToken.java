@@ -1,0 +1,108 @@
+package io.serviceregistry.client.internal.channel;
+
+import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.SecurityLevel;
+import io.grpc.Status;
+import io.serviceregistry.client.internal.tls.TlsFailure;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Puts the present token on each call, once its connection is known to keep a secret. Thread-safe. */
+public final class BearerToken {
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final Supplier<String> source;
+    private final boolean blocks;
+
+    private BearerToken(Supplier<String> source, boolean blocks) {
+        this.source = source;
+        this.blocks = blocks;
+    }
+
+    /** From a supplier that does not block. */
+    public static BearerToken of(Supplier<String> source) {
+        return new BearerToken(source, false);
+    }
+
+    /** From a file, which must hold one now. */
+    public static BearerToken in(Path file) {
+        return new BearerToken(new TokenFile(file), true);
+    }
+
+    /** The token without blanks around it, if a header can carry it: gRPC would drop another one, and log its bytes. */
+    static Optional<String> findIn(@Nullable String text) {
+        return Optional.ofNullable(text)
+                .map(String::strip)
+                .filter(token -> !token.isEmpty() && token.chars().allMatch(c -> c > ' ' && c <= '~'));
+    }
+
+    /** For the channel to a node. */
+    ClientInterceptor to(NodeAddress node) {
+        return new ToNode(node.isLoopback());
+    }
+
+    private void apply(CallCredentials.MetadataApplier call) {
+        Optional<String> token;
+        try {
+            token = findIn(source.get());
+        } catch (RuntimeException e) {
+            // Without its message, which may quote the token.
+            call.fail(Status.UNAUTHENTICATED.withDescription(
+                    "the supplier of the token threw " + e.getClass().getName()));
+            return;
+        }
+        if (token.isEmpty()) {
+            call.fail(Status.UNAUTHENTICATED.withDescription("the token is malformed (expected: one word of ASCII)"));
+            return;
+        }
+        Metadata headers = new Metadata();
+        headers.put(AUTHORIZATION, "Bearer " + token.get());
+        call.apply(headers);
+    }
+
+    private final class ToNode extends CallCredentials implements ClientInterceptor {
+        private final boolean namedLoopback;
+
+        ToNode(boolean namedLoopback) {
+            this.namedLoopback = namedLoopback;
+        }
+
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return next.newCall(method, options.withCallCredentials(this));
+        }
+
+        @Override
+        public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier call) {
+            if (request.getSecurityLevel() != SecurityLevel.PRIVACY_AND_INTEGRITY && !staysHere(request)) {
+                call.fail(Status.UNAVAILABLE.withCause(
+                        new TlsFailure("a token requires TLS, except to localhost: nothing was sent", true)));
+            } else if (blocks) {
+                executor.execute(() -> apply(call));
+            } else {
+                apply(call);
+            }
+        }
+
+        /** Both the name and the socket: a proxy on this machine carries it further. */
+        private boolean staysHere(RequestInfo request) {
+            return namedLoopback
+                    && request.getTransportAttrs().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                            instanceof InetSocketAddress peer
+                    && !peer.isUnresolved()
+                    && peer.getAddress().isLoopbackAddress();
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.serviceregistry.client.internal.channel;
+
+import io.serviceregistry.client.internal.tls.AsciiFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The token of a file, read for each call: so the former one may be revoked as soon as the file is written.
+ *
+ * <p>Thread-safe. One thread reads at a time and the others take the last token, so a disk that hangs holds up one attempt.
+ */
+final class TokenFile implements Supplier<String> {
+    private static final Logger log = LoggerFactory.getLogger(TokenFile.class);
+
+    private final Path file;
+    private final boolean mayChange; // a pipe of the shell is read once
+    private final AtomicBoolean reading = new AtomicBoolean();
+    private volatile String token;
+    private boolean complained; // guarded by reading
+
+    TokenFile(Path file) {
+        if (file.toString().matches("(?s).*(reg_.+_[0-9a-f]{64}|eyJ[\\w-]+\\.eyJ).*") && !Files.exists(file)) {
+            throw new IllegalArgumentException(
+                    "token file: its name is a token (expected: a file that holds the token)");
+        }
+        this.file = file;
+        this.mayChange = Files.isRegularFile(file);
+        this.token = read(file);
+    }
+
+    @Override
+    public String get() {
+        if (mayChange && reading.compareAndSet(false, true)) {
+            try {
+                token = read(file);
+                complained = false;
+            } catch (IllegalArgumentException e) {
+                if (!complained) {
+                    log.warn("{}; the former token stays", e.getMessage());
+                }
+                complained = true;
+            } finally {
+                reading.set(false);
+            }
+        }
+        return token;
+    }
+
+    private static String read(Path path) {
+        AsciiFile file = new AsciiFile("token file", path, "a token, and nothing else");
+        return BearerToken.findIn(file.text()).orElseThrow(() -> file.wrong("is empty, or more than one word"));
+    }
+}

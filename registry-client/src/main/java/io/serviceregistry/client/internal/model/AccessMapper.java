@@ -1,0 +1,145 @@
+package io.serviceregistry.client.internal.model;
+
+import io.serviceregistry.client.AccessMode;
+import io.serviceregistry.client.Grant;
+import io.serviceregistry.client.GrantPage;
+import io.serviceregistry.client.GrantRequest;
+import io.serviceregistry.client.HistoryEntry;
+import io.serviceregistry.client.HistoryPage;
+import io.serviceregistry.client.HistoryQuery;
+import io.serviceregistry.client.Identity;
+import io.serviceregistry.client.MissingRight;
+import io.serviceregistry.client.MissingRights;
+import io.serviceregistry.client.ReadOptions;
+import io.serviceregistry.client.Rule;
+import io.serviceregistry.proto.v1.ListGrantsRequest;
+import io.serviceregistry.proto.v1.ListGrantsResponse;
+import io.serviceregistry.proto.v1.ListHistoryRequest;
+import io.serviceregistry.proto.v1.ListHistoryResponse;
+import io.serviceregistry.proto.v1.ListMissingRightsResponse;
+import io.serviceregistry.proto.v1.SetAccessModeRequest;
+import io.serviceregistry.proto.v1.SetGrantRequest;
+import io.serviceregistry.proto.v1.WhoAmIResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Rights and the history, between what the wire carries and what applications see. */
+public final class AccessMapper {
+    private AccessMapper() {}
+
+    /** Without its request id. */
+    public static SetGrantRequest.Builder setGrant(GrantRequest grant) {
+        SetGrantRequest.Builder request =
+                SetGrantRequest.newBuilder().setWho(grant.who()).setTokenHash(grant.tokenHash());
+        for (Rule rule : grant.rules()) {
+            request.addRulesBuilder()
+                    .addAllVerbs(rule.verbs().stream().map(Enums.VERB::toWire).toList())
+                    .setNamespace(rule.namespace())
+                    .setService(rule.service());
+        }
+        if (grant.note() != null) {
+            request.setNote(grant.note());
+        }
+        if (grant.expiresAfter() != null) {
+            request.setExpiresAfterMillis(grant.expiresAfter().toMillis());
+        }
+        return request;
+    }
+
+    /** Without its request id. */
+    public static SetAccessModeRequest.Builder setAccessMode(AccessMode mode) {
+        return SetAccessModeRequest.newBuilder().setMode(Enums.ACCESS_MODE.toWire(mode));
+    }
+
+    /** Asks for a page of grants. */
+    public static ListGrantsRequest listGrants(String pageToken, ReadOptions read) {
+        return ListGrantsRequest.newBuilder()
+                .setPageToken(pageToken)
+                .setRead(RequestMapper.read(read))
+                .build();
+    }
+
+    /** Asks for a page of the history. */
+    public static ListHistoryRequest listHistory(HistoryQuery query) {
+        return ListHistoryRequest.newBuilder()
+                .setNamespace(query.namespace())
+                .setService(query.service())
+                .setInstanceId(query.instanceId())
+                .setPageSize(query.pageSize())
+                .setPageToken(query.pageToken())
+                .setRead(RequestMapper.read(query.read()))
+                .build();
+    }
+
+    /** Who the caller is. */
+    public static Identity identity(WhoAmIResponse answer) {
+        return new Identity(
+                AnswerMapper.header(answer.getHeader()),
+                answer.getNamesList(),
+                rules(answer.getRulesList()),
+                mode(answer.getMode()));
+    }
+
+    /** A page of grants. */
+    public static GrantPage grants(ListGrantsResponse answer) {
+        return new GrantPage(
+                AnswerMapper.header(answer.getHeader()),
+                answer.getGrantsList().stream()
+                        .map(each -> new Grant(
+                                each.getWho(), rules(each.getRulesList()), each.getNote(), each.getExpiresAtMillis()))
+                        .toList(),
+                answer.getNextPageToken());
+    }
+
+    /** Who lacks a right at one node. */
+    public static MissingRights missingRights(ListMissingRightsResponse answer) {
+        return new MissingRights(
+                AnswerMapper.header(answer.getHeader()),
+                answer.getMissingList().stream()
+                        .map(each -> new MissingRight(
+                                each.getCaller(),
+                                each.getAddress(),
+                                each.getCall(),
+                                each.getMissing(),
+                                each.getAllowedAsAnonymous(),
+                                each.getCalls(),
+                                Duration.ofMillis(each.getAgeMillis())))
+                        .toList(),
+                answer.getIncomplete());
+    }
+
+    /** A page of the history. */
+    public static HistoryPage history(ListHistoryResponse answer) {
+        return new HistoryPage(
+                AnswerMapper.header(answer.getHeader()),
+                answer.getEntriesList().stream()
+                        .map(each -> new HistoryEntry(
+                                each.getRevision(),
+                                each.getWallMillis() == 0 ? null : Instant.ofEpochMilli(each.getWallMillis()),
+                                each.getInstanceId(),
+                                Enums.CHANGE_REASON.toPublic(each.getReason()),
+                                each.getCaller(),
+                                each.getAddress(),
+                                each.getDetail()))
+                        .toList(),
+                answer.getNextPageToken());
+    }
+
+    /** A node that knows no rights is open. */
+    static AccessMode mode(io.serviceregistry.proto.v1.AccessMode mode) {
+        return mode == io.serviceregistry.proto.v1.AccessMode.ACCESS_MODE_UNSPECIFIED
+                ? AccessMode.OPEN
+                : Enums.ACCESS_MODE.toPublic(mode);
+    }
+
+    private static List<Rule> rules(List<io.serviceregistry.proto.v1.Rule> rules) {
+        return rules.stream()
+                .map(rule -> new Rule(
+                        rule.getVerbsList().stream().map(Enums.VERB::toPublic).collect(Collectors.toSet()),
+                        rule.getNamespace(),
+                        rule.getService()))
+                .toList();
+    }
+}

@@ -1,0 +1,84 @@
+package io.serviceregistry.client.internal.tls;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.SignatureException;
+import java.security.spec.PKCS8EncodedKeySpec;
+
+/** Makes the private key of a certificate out of its bytes. The node has the same class: the two share schemas alone. */
+final class PrivateKeys {
+    private static final int SEQUENCE = 0x30;
+    private static final int OCTET_STRING = 0x04;
+    private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
+    private static final int LONG_LENGTH = 0x80;
+
+    private PrivateKeys() {}
+
+    /** The key, once it has signed something that the public one verifies: TLS itself would find out at each handshake. */
+    static PrivateKey otherHalf(byte[] pkcs8, PublicKey certified) throws GeneralSecurityException {
+        PrivateKey key =
+                KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+        Signature signature = Signature.getInstance(
+                switch (certified.getAlgorithm()) {
+                    case "RSA" -> "SHA256withRSA";
+                    case "EC" -> "SHA256withECDSA";
+                    default -> "EdDSA";
+                });
+        signature.initSign(key);
+        signature.update(certified.getEncoded());
+        byte[] signed = signature.sign();
+        signature.initVerify(certified);
+        signature.update(certified.getEncoded());
+        if (!signature.verify(signed)) {
+            throw new SignatureException("another key");
+        }
+        return key;
+    }
+
+    /**
+     * The JDK reads PKCS #8 alone. That is a version, the algorithm, and an "RSA PRIVATE KEY" or "EC PRIVATE KEY" as it is (RFC
+     * 5208, 5). The same algorithm is the first element of the public key (RFC 5280, 4.1).
+     */
+    static byte[] toPkcs8(byte[] bare, PublicKey certified) {
+        ByteBuffer info = ByteBuffer.wrap(certified.getEncoded());
+        enter(info);
+        int begin = info.position();
+        int length = enter(info);
+        ByteArrayOutputStream fields = new ByteArrayOutputStream();
+        fields.writeBytes(VERSION_0);
+        fields.write(info.array(), begin, info.position() - begin + length);
+        fields.writeBytes(element(OCTET_STRING, bare));
+        return element(SEQUENCE, fields.toByteArray());
+    }
+
+    /** Goes to the contents of an element of DER, and says how long they are. */
+    private static int enter(ByteBuffer der) {
+        der.get();
+        int first = Byte.toUnsignedInt(der.get());
+        int length = first < LONG_LENGTH ? first : 0;
+        for (int i = LONG_LENGTH; i < first; i++) {
+            length = length << 8 | Byte.toUnsignedInt(der.get());
+        }
+        return length;
+    }
+
+    /** No key has more bytes than two bytes can count. */
+    private static byte[] element(int tag, byte[] contents) {
+        ByteArrayOutputStream der = new ByteArrayOutputStream();
+        der.write(tag);
+        if (contents.length > 0xFF) {
+            der.write(LONG_LENGTH + 2);
+            der.write(contents.length >> 8);
+        } else if (contents.length >= LONG_LENGTH) {
+            der.write(LONG_LENGTH + 1);
+        }
+        der.write(contents.length);
+        der.writeBytes(contents);
+        return der.toByteArray();
+    }
+}

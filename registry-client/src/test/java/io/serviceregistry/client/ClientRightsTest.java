@@ -1,0 +1,192 @@
+package io.serviceregistry.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.serviceregistry.client.testkit.ScriptedNode;
+import io.serviceregistry.client.testkit.SentToken;
+import io.serviceregistry.client.testkit.Wire;
+import io.serviceregistry.proto.v1.KeepAliveRequest;
+import io.serviceregistry.proto.v1.KeepAliveResponse;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client and a node that looks at tokens, on a real socket. */
+@Timeout(180)
+class ClientRightsTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(4); // a refusal that waited for it would fail its test
+    private static final ServiceQuery PAYMENTS = ServiceQuery.of("payments");
+    private static final InstanceSpec P1 = InstanceSpec.of("payments", "p1", "http://10.0.0.7:8080")
+            .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(1)));
+    private static final StatusRuntimeException DENIED =
+            Wire.notApplied(Status.Code.PERMISSION_DENIED, "PERMISSION_DENIED");
+
+    private volatile String token = "first";
+    private final ScriptedNode node = new ScriptedNode("n1", server -> server.intercept(new SentToken()));
+    private final RegistryClient client = builder().token(() -> token).build();
+    private final List<AccessRefusedException> refusals = new CopyOnWriteArrayList<>();
+
+    /** How a node says no to a renewal. */
+    enum Denial {
+        END_OF_STREAM,
+        WHOLE_REQUEST,
+        ONE_LEASE
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        node.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRegistrationGoesOnWithTheNextTokenAndNobodyHearsOfIt(Denial denial) {
+        Registration registration = keep();
+        await().untilAsserted(
+                        () -> assertThat(node.received(KeepAliveRequest.class)).isNotEmpty());
+
+        token = "second";
+        allowOnly("second", denial);
+        long before = client.stats().leases().renewed();
+
+        await().untilAsserted(
+                        () -> assertThat(client.stats().leases().renewed()).isGreaterThan(before + 1));
+        assertThat(refusals).isEmpty();
+        assertThat(registration.refusal()).isEmpty();
+        assertThat(node.received(RegisterRequest.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void refusedRenewalsAreToldOnceAndGoOnWhenTheRightIsBack(Denial denial) {
+        Registration registration = keep();
+        RegistrationState registered = registration.awaitRegistered(PATIENCE);
+
+        allowOnly("another", denial);
+        await().untilAsserted(() -> assertThat(refusals).isNotEmpty());
+        node.script(node::obey);
+
+        await().untilAsserted(() -> {
+            assertThat(registration.refusal()).isEmpty();
+            assertThat(registration.state()).isEqualTo(registered);
+        });
+        assertThat(refusals).hasSize(1);
+    }
+
+    @Test
+    void whoWaitsForARegistrationOrAViewHearsOfARefusalAndBothComeOnceAllowed() {
+        node.script(request -> DENIED);
+        Registration registration = keep();
+        ServiceView view = client.view(ViewQuery.of("payments"));
+
+        assertThatThrownBy(() -> registration.awaitRegistered(PATIENCE)).isInstanceOf(PermissionDeniedException.class);
+        assertThatThrownBy(registration.registered()::join).hasCauseInstanceOf(PermissionDeniedException.class);
+        assertThatThrownBy(() -> view.awaitSynced(PATIENCE)).isInstanceOf(PermissionDeniedException.class);
+        assertThatThrownBy(view.synced()::join).hasCauseInstanceOf(PermissionDeniedException.class);
+        assertThat(view.current().source()).isEqualTo(ServiceSnapshot.Source.NONE);
+
+        node.script(node::obey);
+        await().untilAsserted(() -> {
+            assertThat(registration.registered()).succeedsWithin(PATIENCE);
+            assertThat(view.synced()).succeedsWithin(PATIENCE);
+        });
+    }
+
+    @Test
+    void aRefusalAfterAnAttemptOfUnknownOutcomeIsIndeterminate() {
+        node.script(request -> node.received(RegisterRequest.class).size() == 1
+                ? Wire.indeterminate(Status.Code.DEADLINE_EXCEEDED, "INDETERMINATE")
+                : DENIED);
+
+        assertThatThrownBy(() -> client.register(P1))
+                .isInstanceOf(IndeterminateException.class)
+                .hasCauseInstanceOf(PermissionDeniedException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aTokenFileCountsForTheNextCallAndAnEmptyOneChangesNothing(String charset, @TempDir Path folder)
+            throws IOException {
+        Path file = Files.writeString(folder.resolve("token"), "first");
+        allowOnly("second", Denial.END_OF_STREAM);
+        try (RegistryClient ofFile = builder().tokenFile(file).build()) {
+            assertThatThrownBy(() -> ofFile.discover(PAYMENTS)).isInstanceOf(UnauthenticatedException.class);
+            Files.write(file, "\uFEFF second\r\n".getBytes(charset));
+            assertThat(ofFile.discover(PAYMENTS).instances()).isEmpty();
+            Files.writeString(file, "");
+            assertThat(ofFile.discover(PAYMENTS).instances()).isEmpty();
+        }
+    }
+
+    @Test
+    void noMessageQuotesAToken() {
+        Token secret = Token.generate("ana");
+        token = secret.text() + "\nmore";
+
+        assertThatThrownBy(() -> client.discover(PAYMENTS))
+                .isInstanceOf(UnauthenticatedException.class)
+                .hasMessageNotContaining(secret.text());
+        assertThatThrownBy(() -> builder().tokenFile(Path.of(secret.text()))).hasMessageNotContaining(secret.text());
+        assertThat(secret + " " + GrantRequest.of(secret, List.of())).doesNotContain(secret.text());
+        assertThat(node.received(Object.class)).isEmpty();
+    }
+
+    @Test
+    void aNodeThatKnowsNoRightsIsOpenAndNoStranger() {
+        assertThat(client.status().accessMode()).isEqualTo(AccessMode.OPEN);
+        assertThatThrownBy(client::whoAmI).isInstanceOf(FeatureLevelTooLowException.class);
+    }
+
+    private void allowOnly(String valid, Denial denial) {
+        node.script(request -> {
+            if (SentToken.current().equals("Bearer " + valid)) {
+                return node.obey(request);
+            }
+            if (denial == Denial.END_OF_STREAM || !(request instanceof KeepAliveRequest renewals)) {
+                return Wire.notApplied(Status.Code.UNAUTHENTICATED, "UNAUTHENTICATED");
+            }
+            KeepAliveResponse.Builder answer = ((KeepAliveResponse) node.obey(request)).toBuilder();
+            if (denial == Denial.WHOLE_REQUEST) {
+                answer.setError(io.serviceregistry.proto.v1.ErrorReason.ERROR_REASON_PERMISSION_DENIED);
+            } else {
+                answer.addExceptionsBuilder()
+                        .setLeaseId(renewals.getLeaseIds(0))
+                        .setStatus(io.serviceregistry.proto.v1.RenewalStatus.RENEWAL_STATUS_DENIED);
+            }
+            return answer.build();
+        });
+    }
+
+    private Registration keep() {
+        return client.keepRegistered(P1, RegistrationOptions.DEFAULT.withListener(new RegistrationListener() {
+            @Override
+            public void refused(AccessRefusedException refusal) {
+                refusals.add(refusal);
+            }
+        }));
+    }
+
+    private RegistryClient.Builder builder() {
+        return RegistryClient.builder()
+                .addresses(node.address())
+                .learnMembers(false)
+                .callDeadline(PATIENCE)
+                .attemptTimeout(PATIENCE);
+    }
+}

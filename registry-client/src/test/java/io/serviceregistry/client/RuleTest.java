@@ -1,0 +1,40 @@
+package io.serviceregistry.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RuleTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "Register, DISCOVER : payments|discover,register:default/payments",
+                "discover:*|discover:default/*",
+                "operate:shop/pay*|operate:shop/pay*",
+                "admin|admin:*/*"
+            })
+    void aRuleIsReadAsPeopleWriteItAndAsItIsPrinted(String written, String printed) {
+        assertThat(Rule.parse(written)).hasToString(printed).isEqualTo(Rule.parse(printed));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "discover",
+                "admin,register",
+                "discover:",
+                ":a",
+                "read:a",
+                "unrecognized:a",
+                "discover:/a",
+                "discover:a/b/c"
+            })
+    void nothingIsGuessed(String written) {
+        assertThatThrownBy(() -> Rule.parse(written)).hasMessageContaining("expected");
+    }
+}
