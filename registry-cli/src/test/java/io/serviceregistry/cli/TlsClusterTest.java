@@ -8,15 +8,17 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A local cluster that requires TLS, as a newcomer starts and uses it. */
+/** A local cluster that requires TLS and rights, as a newcomer starts and uses it. */
 @LongForm
 class TlsClusterTest {
     @Test
     void oneOptionIsAllItTakes(@TempDir Path temporary) throws Exception {
         try (RegistryctlScript ctl = new RegistryctlScript(temporary)) {
-            Run up = done(ctl, "cluster up --tls -o json --port-offset " + RegistryctlScript.PORT_OFFSET);
+            Run up = done(ctl, "cluster up --secure -o json --port-offset " + RegistryctlScript.PORT_OFFSET);
             assertThat(up.json().findValuesAsText("mode")).containsExactly("required", "required", "required");
 
+            assertThat(up.json().findValuesAsText("access")).containsOnly("closed");
+            done(ctl, "token create pay --allow register:payments");
             done(ctl, "register payments --id p1 --ttl none");
             String n2 = up.member("n2").get("grpc").asText();
             assertThat(done(ctl, "watch payments --once --address " + n2).out()).contains("p1");

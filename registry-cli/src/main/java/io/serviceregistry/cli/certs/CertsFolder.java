@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * <pre>
  * ca.pem, ca.key                      the CA; clients get ca.pem
  * n1/node.pem, n1/node.key, n1/ca.pem all that n1 needs, to be copied or mounted
+ * pay/client.pem, client.key, ca.pem  the same for the client pay
  * </pre>
  *
  * <p>A {@code ca.pem} that is there is never written: it may hold two roots while the CA is replaced. Methods throw
@@ -63,6 +65,16 @@ public record CertsFolder(Path root) {
         return root.resolve(nodeId).resolve("node.key");
     }
 
+    /** A client's certificate. */
+    public Path clientCertificateOf(String name) {
+        return root.resolve(name).resolve("client.pem");
+    }
+
+    /** A client's key. */
+    public Path clientKeyOf(String name) {
+        return root.resolve(name).resolve("client.key");
+    }
+
     /** Whether a CA, or a part of one, is there. */
     public boolean hasCa() {
         return Files.exists(roots(), LinkOption.NOFOLLOW_LINKS) || Files.exists(caKey(), LinkOption.NOFOLLOW_LINKS);
@@ -70,7 +82,8 @@ public record CertsFolder(Path root) {
 
     /** Makes a CA and a certificate for each node. Replaces nothing. */
     public List<NodeCertificate> init(List<NodeNames> nodes, Instant now) {
-        return change(nodes, files -> {
+        requireOwnFolders("node id", nodes.stream().map(NodeNames::nodeId), this::clientCertificateOf);
+        return change(files -> {
             if (hasCa()
                     || nodes.stream()
                             .map(NodeNames::nodeId)
@@ -89,14 +102,52 @@ public record CertsFolder(Path root) {
 
     /** Gives each of these nodes a new key and certificate, in place of those that it may have. */
     public List<NodeCertificate> issue(List<NodeNames> nodes, Instant now) {
-        return change(nodes, files -> stage(files, ca(), Files.readAllBytes(roots()), nodes, now));
+        requireOwnFolders("node id", nodes.stream().map(NodeNames::nodeId), this::clientCertificateOf);
+        return change(files -> stage(files, ca(), Files.readAllBytes(roots()), nodes, now));
+    }
+
+    /** Gives each of these clients a new key and certificate, in place of those that it may have. */
+    public List<ClientCertificate> issueForClients(List<Workload> clients, Instant now) {
+        requireOwnFolders("name", clients.stream().map(Workload::name), this::certificateOf);
+        return change(files -> {
+            List<ClientCertificate> issued = new ArrayList<>();
+            for (Workload client : clients) {
+                CertifiedKey made = Issuance.client(ca(), client, now);
+                issued.add(new ClientCertificate(
+                        client, made.certificate().getNotAfter().toInstant()));
+                if (!Files.exists(rootsOf(client.name()))) {
+                    files.addPublic(rootsOf(client.name()), Files.readAllBytes(roots()));
+                }
+                files.addSecret(clientKeyOf(client.name()), Pem.of(made.key()));
+                files.addPublic(clientCertificateOf(client.name()), Pem.of(made.certificate()));
+            }
+            return issued;
+        });
+    }
+
+    /** The clients that have a certificate, in order. */
+    public List<Workload> clients() {
+        List<Workload> clients = new ArrayList<>();
+        try {
+            for (String name : foldersWith(this::clientCertificateOf)) {
+                clients.add(
+                        Workload.of(Pem.certificates(clientCertificateOf(name)).get(0), name));
+            }
+            return clients;
+        } catch (IOException | CertificateException e) {
+            throw failure(e);
+        }
     }
 
     /** The nodes that have a certificate, in order. */
     public List<String> nodeIds() {
+        return foldersWith(this::certificateOf);
+    }
+
+    private List<String> foldersWith(Function<String, Path> file) {
         try (Stream<Path> entries = Files.list(root)) {
             return entries.map(entry -> entry.getFileName().toString())
-                    .filter(id -> Files.exists(certificateOf(id)))
+                    .filter(id -> Files.exists(file.apply(id)))
                     .sorted()
                     .toList();
         } catch (IOException e) {
@@ -162,8 +213,7 @@ public record CertsFolder(Path root) {
     }
 
     /** Under the folder's lock: two commands at once could leave the key of one with the certificate of the other. */
-    private List<NodeCertificate> change(List<NodeNames> nodes, Change change) {
-        requireOwnFolders(nodes);
+    private <T> T change(Change<T> change) {
         try {
             if (!Files.isDirectory(root)) {
                 Files.createDirectories(root);
@@ -172,7 +222,7 @@ public record CertsFolder(Path root) {
                             FileChannel.open(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                     StagedFiles files = new StagedFiles()) {
                 lock.lock();
-                List<NodeCertificate> issued = change.stage(files);
+                T issued = change.stage(files);
                 files.commit();
                 return issued;
             }
@@ -181,12 +231,13 @@ public record CertsFolder(Path root) {
         }
     }
 
-    private static void requireOwnFolders(List<NodeNames> nodes) {
+    /** A folder is handed out as a whole: a client must not find a node's key in its own. */
+    private static void requireOwnFolders(String what, Stream<String> names, Function<String, Path> ofOtherKind) {
         Set<String> taken = new HashSet<>(Set.of(ROOTS, CA_KEY, LOCK));
-        for (NodeNames node : nodes) {
-            if (!taken.add(node.nodeId())) {
-                throw new IllegalArgumentException(
-                        "node id: '" + node.nodeId() + "' (expected: each once, and not the name of a file of the CA)");
+        for (String name : names.toList()) {
+            if (!taken.add(name) || Files.exists(ofOtherKind.apply(name))) {
+                throw new IllegalArgumentException(what + ": '" + name
+                        + "' (expected: each once among nodes and clients, and not the name of a file of the CA)");
             }
         }
     }
@@ -205,7 +256,7 @@ public record CertsFolder(Path root) {
         return new CertsException(root + ": " + e.getMessage(), e);
     }
 
-    private interface Change {
-        List<NodeCertificate> stage(StagedFiles files) throws IOException, GeneralSecurityException;
+    private interface Change<T> {
+        T stage(StagedFiles files) throws IOException, GeneralSecurityException;
     }
 }

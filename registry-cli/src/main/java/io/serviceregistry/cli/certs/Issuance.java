@@ -25,7 +25,7 @@ final class Issuance {
     static final String SIGNATURE = "SHA256withECDSA";
 
     private static final Duration CA_LIFE = Duration.ofDays(3_653);
-    private static final Duration NODE_LIFE = Duration.ofDays(90);
+    private static final Duration LEAF_LIFE = Duration.ofDays(90);
     private static final Duration BACKDATING = Duration.ofDays(1); // for machines whose clocks lag
 
     private static final byte[] ECDSA_WITH_SHA256 = Der.sequence(Der.objectId(1, 2, 840, 10045, 4, 3, 2));
@@ -70,15 +70,28 @@ final class Issuance {
 
     /** A node's, which ends no later than its CA. The common name is no host's: some verifiers would take it for one. */
     static CertifiedKey node(CertifiedKey ca, NodeNames names, Instant now) throws GeneralSecurityException {
+        X500Principal name =
+                new X500Principal("CN=Service registry node, OU=" + names.nodeId() + ", O=" + names.clusterId());
+        return leaf(ca, name, names.encoded(), Der.sequence(SERVER_AUTH, CLIENT_AUTH), now);
+    }
+
+    /** A client's, with which nobody can pose as a server. */
+    static CertifiedKey client(CertifiedKey ca, Workload workload, Instant now) throws GeneralSecurityException {
+        X500Principal name =
+                new X500Principal("CN=Service registry client, OU=" + workload.name() + ", O=" + workload.clusterId());
+        return leaf(ca, name, workload.encoded(), Der.sequence(CLIENT_AUTH), now);
+    }
+
+    private static CertifiedKey leaf(CertifiedKey ca, X500Principal name, byte[] names, byte[] usages, Instant now)
+            throws GeneralSecurityException {
         X509Certificate root = ca.certificate();
         Instant end =
-                Collections.min(List.of(now.plus(NODE_LIFE), root.getNotAfter().toInstant()));
+                Collections.min(List.of(now.plus(LEAF_LIFE), root.getNotAfter().toInstant()));
         if (!end.isAfter(now)) {
             throw new CertificateExpiredException("the CA expired at " + end);
         }
         KeyPair pair = newKey();
-        X500Principal name =
-                new X500Principal("CN=Service registry node, OU=" + names.nodeId() + ", O=" + names.clusterId());
+
         byte[] body = body(
                 root.getSubjectX500Principal(),
                 name,
@@ -87,8 +100,8 @@ final class Issuance {
                 Der.sequence(
                         critical(BASIC_CONSTRAINTS, Der.sequence()),
                         critical(KEY_USAGE, Der.flags(SIGNS_HANDSHAKES)),
-                        extension(EXTENDED_KEY_USAGE, Der.sequence(SERVER_AUTH, CLIENT_AUTH)),
-                        extension(ALTERNATIVE_NAMES, names.encoded()),
+                        extension(EXTENDED_KEY_USAGE, usages),
+                        extension(ALTERNATIVE_NAMES, names),
                         extension(SUBJECT_KEY_ID, Der.octets(keyId(pair.getPublic()))),
                         extension(AUTHORITY_KEY_ID, Der.sequence(Der.implicit(0, keyId(root.getPublicKey()))))));
         return new CertifiedKey(signed(body, ca.key()), pair.getPrivate());

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public record NodeNames(String clusterId, String nodeId, List<String> hosts) {
     private static final int DNS_NAME = 2; // of GeneralName in RFC 5280
-    private static final int URI = 6;
+    static final int URI = 6;
     private static final int IP_ADDRESS = 7;
 
     private static final Pattern ID = Pattern.compile("(?!\\.+$)[\\w.-]{1,64}");
@@ -70,7 +70,7 @@ public record NodeNames(String clusterId, String nodeId, List<String> hosts) {
         return Der.sequence(names.toArray(byte[][]::new));
     }
 
-    private static List<String> names(X509Certificate certificate, Set<Integer> kinds) throws CertificateException {
+    static List<String> names(X509Certificate certificate, Set<Integer> kinds) throws CertificateException {
         return Stream.ofNullable(certificate.getSubjectAlternativeNames())
                 .flatMap(Collection::stream)
                 .filter(name -> kinds.contains((Integer) name.get(0)))
@@ -94,7 +94,7 @@ public record NodeNames(String clusterId, String nodeId, List<String> hosts) {
         }
     }
 
-    private static void requireId(String what, String id) {
+    static void requireId(String what, String id) {
         if (!ID.matcher(id).matches()) {
             throw new IllegalArgumentException(
                     what + ": '" + id + "' (expected: 1..64 of [A-Za-z0-9._-], not dots alone)");

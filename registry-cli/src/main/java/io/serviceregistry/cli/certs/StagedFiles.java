@@ -14,11 +14,11 @@ import java.util.Objects;
  * Files that get their names once all are on the disk: a full disk leaves no key without its certificate. Each is replaced at once; a
  * node that looks between two of them keeps what it has, and looks again.
  */
-final class StagedFiles implements AutoCloseable {
+public final class StagedFiles implements AutoCloseable {
     private final Map<Path, Path> unfinishedByName = new LinkedHashMap<>();
 
     /** One that only its owner may read, from its creation on. */
-    void addSecret(Path file, byte[] content) throws IOException {
+    public void addSecret(Path file, byte[] content) throws IOException {
         add(file, content, "rw-------");
     }
 
@@ -28,7 +28,7 @@ final class StagedFiles implements AutoCloseable {
     }
 
     /** Gives them their names, in the order in which they were added. */
-    void commit() throws IOException {
+    public void commit() throws IOException {
         for (Map.Entry<Path, Path> file : unfinishedByName.entrySet()) {
             Files.move(file.getValue(), file.getKey(), StandardCopyOption.ATOMIC_MOVE);
         }

@@ -53,11 +53,18 @@ public record ClusterReport(List<MemberReport> members, Agreement agreement) {
             return "the nodes disagree: their digests differ at the same log index";
         }
         List<String> unhealthy = members.stream()
-                .filter(member -> !member.healthy())
+                .filter(member -> !member.healthy() && !member.refuses())
                 .map(member -> member.id() + " (" + member.problem() + ')')
                 .toList();
         if (!unhealthy.isEmpty()) {
             return "not healthy: " + String.join(", ", unhealthy);
+        }
+        List<String> refusing = members.stream()
+                .filter(MemberReport::refuses)
+                .map(MemberReport::id)
+                .toList();
+        if (!refusing.isEmpty()) {
+            return "running, but refusing this caller: " + String.join(", ", refusing);
         }
         if (!isServing()) {
             return "the nodes do not agree on one leader";

@@ -11,18 +11,27 @@ import org.jspecify.annotations.Nullable;
  * @param seat which member
  * @param status what it said; null when it did not answer
  * @param position the state it was in; null when it did not answer
+ * @param refuses whether it is there, and tells this caller nothing
  */
 public record MemberReport(
-        Seat seat, @Nullable NodeStatus status, @Nullable StatePosition position) {
+        Seat seat, @Nullable NodeStatus status, @Nullable StatePosition position, boolean refuses) {
+    /** One that does not refuse the caller. */
+    public MemberReport(Seat seat, @Nullable NodeStatus status, @Nullable StatePosition position) {
+        this(seat, status, position, false);
+    }
+
     /** The id. */
     public String id() {
         return seat.id();
     }
 
-    /** What it plays, or why it plays nothing: leader, follower, candidate, not_serving, stopped, paused, unreachable. */
+    /** What it plays, or why it plays nothing: leader, follower, candidate, not_serving, stopped, paused, unreachable, refusing. */
     public String role() {
         if (status != null) {
             return status.header().role().name().toLowerCase(Locale.ROOT);
+        }
+        if (refuses) {
+            return "refusing";
         }
         return seat.process() == null || seat.mayAnswer()
                 ? "unreachable"

@@ -1,8 +1,10 @@
 package io.serviceregistry.cli.command;
 
 import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.certs.ClientCertificate;
 import io.serviceregistry.cli.certs.NodeCertificate;
 import io.serviceregistry.cli.certs.NodeNames;
+import io.serviceregistry.cli.certs.Workload;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.cli.output.CertsJson;
@@ -17,8 +19,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Certificates for the nodes of a cluster. */
-@Command(name = "certs", description = "Make and renew the TLS certificates of nodes. Needs no registry.")
+/** Certificates for the nodes and clients of a cluster. */
+@Command(name = "certs", description = "Make and renew the TLS certificates of nodes and clients. Needs no registry.")
 final class CertsCommand extends CommandGroup {
     /** Makes the CA. */
     @Command(
@@ -45,7 +47,7 @@ final class CertsCommand extends CommandGroup {
             CertsFolder folder = nodes.folder();
             List<NodeCertificate> issued =
                     folder.init(nodes.in(clusterId), session.clock().now());
-            return answer(session, folder, issued, CertsText.howToUse(folder, issued.get(0)));
+            return answer(session, folder, issued, List.of(), CertsText.howToUse(folder, issued.get(0)));
         }
     }
 
@@ -82,7 +84,7 @@ final class CertsCommand extends CommandGroup {
                 }
             }
             List<NodeCertificate> issued = folder.issue(added, session.clock().now());
-            return answer(session, folder, issued, CertsText.howToUse(folder, issued.get(0)));
+            return answer(session, folder, issued, List.of(), CertsText.howToUse(folder, issued.get(0)));
         }
 
         private static String clusterOf(CertsFolder folder) {
@@ -100,10 +102,52 @@ final class CertsCommand extends CommandGroup {
         }
     }
 
+    /** Issues for a caller. */
+    @Command(
+            name = "client",
+            description = "Make a certificate of 90 days for the caller spiffe://CLUSTER/workload/NAME.")
+    static final class Client implements Callable<Integer> {
+        private final Session session;
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "The folder of the CA.")
+        private Path dir = Path.of("");
+
+        @Parameters(index = "1", paramLabel = "NAME", description = "The caller, and its folder in DIR.")
+        private String name = "";
+
+        @Option(names = "--cluster", paramLabel = "ID", description = "Default: that of the nodes in DIR.")
+        private @Nullable String clusterId;
+
+        @Option(names = "--force", description = "Replace its certificate.")
+        private boolean force;
+
+        Client(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            CertsFolder folder = withCa(new CertsFolder(dir));
+            Workload client = new Workload(clusterId == null ? Add.clusterOf(folder) : clusterId, name);
+            Path file = folder.clientCertificateOf(name);
+            if (!force && Files.exists(file)) {
+                throw new CliException(ExitCode.USAGE, "FILE_EXISTS", file + " is there already; --force replaces it");
+            }
+            return answer(
+                    session,
+                    folder,
+                    List.of(),
+                    folder.issueForClients(List.of(client), session.clock().now()),
+                    List.of(
+                            "Give the client its folder, and rights:",
+                            "  " + session.hint("grant set " + client.uri() + " --allow register,discover:" + name)));
+        }
+    }
+
     /** Issues anew. */
     @Command(
             name = "renew",
-            description = "Give the nodes in DIR new keys and certificates of the same names, for 90 days.")
+            description = "Give the nodes and clients in DIR new keys and certificates of the same names, for 90 days.")
     static final class RenewAll implements Callable<Integer> {
         private final Session session;
 
@@ -127,7 +171,8 @@ final class CertsCommand extends CommandGroup {
                     .map(id -> folder.read(id).names())
                     .map(names -> clusterId == null ? names : names.inCluster(clusterId))
                     .toList();
-            if (nodes.isEmpty()) {
+            List<Workload> clients = folder.clients(); // they keep their names, which the grants of a backup have
+            if (nodes.isEmpty() && clients.isEmpty()) {
                 throw new CliException(
                         ExitCode.NOT_FOUND, "NO_FILE", dir + " has no node's folder: make one with 'certs add'");
             }
@@ -135,7 +180,8 @@ final class CertsCommand extends CommandGroup {
                     session,
                     folder,
                     folder.issue(nodes, session.clock().now()),
-                    List.of("Give each node its folder again. It takes the new files without a restart."));
+                    folder.issueForClients(clients, session.clock().now()),
+                    List.of("Give each its folder again. It takes the new files without a restart."));
         }
     }
 
@@ -147,10 +193,21 @@ final class CertsCommand extends CommandGroup {
         return folder;
     }
 
-    private static int answer(Session session, CertsFolder folder, List<NodeCertificate> issued, List<String> advice) {
-        session.answer(CertsJson.of(folder, issued), () -> {
-            session.terminal().answer(CertsText.table(issued));
-            session.terminal().answer("");
+    private static int answer(
+            Session session,
+            CertsFolder folder,
+            List<NodeCertificate> issued,
+            List<ClientCertificate> clients,
+            List<String> advice) {
+        session.answer(CertsJson.of(folder, issued, clients), () -> {
+            if (!issued.isEmpty()) {
+                session.terminal().answer(CertsText.table(issued));
+                session.terminal().answer("");
+            }
+            if (!clients.isEmpty()) {
+                session.terminal().answer(CertsText.clients(folder, clients));
+                session.terminal().answer("");
+            }
             session.terminal().answer(advice);
         });
         return 0;

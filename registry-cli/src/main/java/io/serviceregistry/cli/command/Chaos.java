@@ -97,9 +97,9 @@ final class Chaos implements Callable<Integer> {
     }
 
     /** The nodes, and where each is reached from here: at the port that is published for clients. */
-    private static Map<ComposeNode, String> addresses(ComposeProject compose) {
+    private Map<ComposeNode, String> addresses(ComposeProject compose) {
         List<ComposeNode> nodes = ProjectOptions.nodes(compose);
-        ComposeStatus status = ComposeStatus.of(compose, nodes.get(0))
+        ComposeStatus status = ComposeStatus.of(session, compose, nodes.get(0))
                 .orElseThrow(() -> new CliException(
                         ExitCode.UNAVAILABLE, "NOT_HEALTHY", nodes.get(0).id() + " cannot be asked for the cluster"));
         Map<ComposeNode, String> addresses = new LinkedHashMap<>();
@@ -113,8 +113,7 @@ final class Chaos implements Callable<Integer> {
     private RegistryClient connect(List<String> addresses) {
         RegistryClient.Builder client =
                 RegistryClient.builder().name("chaos").addresses(addresses).learnMembers(false);
-        session.trust().findNamed().ifPresent(client::tls);
-        return client.build();
+        return session.trust().named().applyTo(client).build();
     }
 
     private void tell(ChaosPlan plan, ChaosReport report) {

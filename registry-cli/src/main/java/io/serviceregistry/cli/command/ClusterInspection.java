@@ -6,7 +6,7 @@ import io.serviceregistry.cli.cluster.NodeProbe;
 import io.serviceregistry.cli.cluster.Seat;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.outcome.ErrorReport;
-import io.serviceregistry.client.ClientTls;
+import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.Member;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
@@ -26,7 +26,6 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 
 /** The way to the nodes of one cluster for as long as a command looks at them. */
 final class ClusterInspection implements AutoCloseable {
@@ -37,10 +36,10 @@ final class ClusterInspection implements AutoCloseable {
     private final Map<String, String> handshakeFailures = new ConcurrentSkipListMap<>();
 
     private ClusterInspection(
-            Session session, List<String> addresses, @Nullable ClientTls tls, Supplier<List<Seat>> seats) {
+            Session session, List<String> addresses, Credentials credentials, Supplier<List<Seat>> seats) {
         Duration limit =
                 session.options().timeout(); // on a busy machine even what a node knows takes it seconds to say
-        this.client = session.connectToEach(addresses, tls);
+        this.client = session.connectToEach(addresses, credentials);
         this.executor = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "probe");
             thread.setDaemon(true);
@@ -62,8 +61,7 @@ final class ClusterInspection implements AutoCloseable {
                         process.findRestarts().orElse(null)))
                 .toList();
         List<String> addresses = seats.get().stream().map(Seat::grpc).toList();
-        return new ClusterInspection(
-                session, addresses, session.trust().findFor(cluster).orElse(null), seats);
+        return new ClusterInspection(session, addresses, session.trust().of(cluster), seats);
     }
 
     /** Of any cluster: its members are those that one of these nodes names. */
@@ -72,8 +70,7 @@ final class ClusterInspection implements AutoCloseable {
             List<Seat> seats = client.listMembers().members().stream()
                     .map(ClusterInspection::seat)
                     .toList();
-            return new ClusterInspection(
-                    session, addresses, session.trust().findFor(addresses).orElse(null), () -> seats);
+            return new ClusterInspection(session, addresses, session.trust().of(addresses), () -> seats);
         }
     }
 
@@ -82,10 +79,7 @@ final class ClusterInspection implements AutoCloseable {
         List<Seat> seats = new ArrayList<>();
         addresses.forEach((id, address) -> seats.add(new Seat(id, address, null, "", null, null)));
         return new ClusterInspection(
-                session,
-                List.copyOf(addresses.values()),
-                session.trust().findNamed().orElse(null),
-                () -> seats);
+                session, List.copyOf(addresses.values()), session.trust().named(), () -> seats);
     }
 
     private static Seat seat(Member member) {
@@ -120,6 +114,8 @@ final class ClusterInspection implements AutoCloseable {
             }
             try {
                 return Optional.of(client.status(address));
+            } catch (AccessRefusedException e) {
+                throw e;
             } catch (RegistryException e) {
                 if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                         .anyMatch(SSLException.class::isInstance)) {

@@ -4,6 +4,7 @@ import io.serviceregistry.cli.cluster.ClusterReport;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalNode;
 import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.cli.output.AccessText;
 import io.serviceregistry.cli.output.ClusterText;
 import io.serviceregistry.cli.output.NodeJson;
 import io.serviceregistry.cli.output.TlsText;
@@ -64,6 +65,7 @@ final class ClusterStatus implements Callable<Integer> {
             session.terminal()
                     .answer(TlsText.lines(
                             report, session.clock().now(), session.terminal().style()));
+            AccessText.findModes(report).ifPresent(session.terminal()::answer);
             handshakeFailures.forEach(session.terminal()::notice);
             session.terminal()
                     .answer(ClusterText.verdict(report, session.terminal().style()));

@@ -13,8 +13,10 @@ import io.serviceregistry.cli.output.ProgressLine;
 import io.serviceregistry.cli.output.Style;
 import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.output.Tone;
+import io.serviceregistry.client.AccessRefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -59,6 +61,11 @@ final class ClusterUp implements Callable<Integer> {
             description = "Require TLS on all ports, with a CA of the cluster's own; default: as before, or plaintext.")
     private @Nullable Boolean tls;
 
+    @Option(
+            names = "--secure",
+            description = "As --tls, and callers need rights; makes the first operator's token. Stays with the data.")
+    private boolean secure;
+
     @Mixin
     private BesideOption beside = new BesideOption();
 
@@ -77,6 +84,20 @@ final class ClusterUp implements Callable<Integer> {
             throw new CliException(ExitCode.USAGE, "USAGE", "--beside-old goes with --restore");
         }
         LocalCluster cluster = LocalCluster.findOrCreate(session.stateFolder(), plan(), session.clock());
+        try {
+            return start(cluster);
+        } catch (AccessRefusedException e) {
+            if (backup == null || cluster.plan().secure() || Boolean.FALSE.equals(tls)) {
+                throw e;
+            }
+            session.terminal().notice("The backup is of a closed registry: starting again, as with --secure");
+            cluster.stopAll();
+            return start(LocalCluster.findOrCreate(
+                    session.stateFolder(), cluster.plan().secured(), session.clock()));
+        }
+    }
+
+    private int start(LocalCluster cluster) {
         ClusterReport report =
                 new NodeStart(session, cluster).run(cluster.plan().nodes(), restart);
         session.answer(NodeJson.of(report), () -> print(cluster, report));
@@ -89,7 +110,8 @@ final class ClusterUp implements Callable<Integer> {
         // Of each restore another: what was said by one restored cluster must not be taken for another's.
         String clusterId =
                 ClusterPlan.LOCAL + '-' + UUID.randomUUID().toString().substring(0, 8);
-        ClusterPlan plan = new ClusterPlan(former.nodeCount(), former.portOffset(), clusterId, former.tls());
+        ClusterPlan plan =
+                new ClusterPlan(former.nodeCount(), former.portOffset(), clusterId, former.tls(), former.secure());
         NodeRestore.Ended ended;
         try (ProgressLine progress = session.progress()) {
             ended = LocalCluster.restore(
@@ -117,8 +139,14 @@ final class ClusterUp implements Callable<Integer> {
                 ? portOffset
                 : existing.map(ClusterPlan::portOffset).orElse(0);
         String clusterId = existing.map(ClusterPlan::clusterId).orElse(ClusterPlan.LOCAL);
-        boolean withTls = tls != null ? tls : existing.map(ClusterPlan::tls).orElse(false);
-        return new ClusterPlan(nodeCount, offset, clusterId, withTls);
+        boolean withTls =
+                tls != null ? tls : secure || existing.map(ClusterPlan::tls).orElse(false);
+        return new ClusterPlan(
+                nodeCount,
+                offset,
+                clusterId,
+                withTls,
+                secure || existing.map(ClusterPlan::secure).orElse(false));
     }
 
     private void print(LocalCluster cluster, ClusterReport report) {
@@ -132,6 +160,7 @@ final class ClusterUp implements Callable<Integer> {
         cluster.findRoots()
                 .ifPresent(roots -> terminal.answer(
                         "It requires TLS. registryctl finds the CA by itself; other clients need " + roots + "."));
+        cluster.findToken().ifPresent(token -> terminal.answer(howToUse(cluster, token)));
         terminal.answer("");
         terminal.answer("Try next:");
         Stream.of(
@@ -141,5 +170,14 @@ final class ClusterUp implements Callable<Integer> {
                         "cluster status",
                         "cluster down")
                 .forEach(command -> terminal.answer("  " + session.hint(command)));
+    }
+
+    private static List<String> howToUse(LocalCluster cluster, Path token) {
+        String url = "https://" + cluster.plan().nodes().get(0).httpAddress();
+        return List.of(
+                "Callers need rights. registryctl and the examples find the operator's token in " + token + '.',
+                "Paste it into " + url + "/ui, or:",
+                "  curl --cacert '" + cluster.findRoots().orElseThrow() + "' --oauth2-bearer \"$(cat '" + token
+                        + "')\" " + url + "/v1/whoami");
     }
 }

@@ -54,7 +54,7 @@ final class ComposeRestart {
     private ComposeStatus awaitWell(ComposeNode node, List<ComposeNode> all) {
         Patience patience = Patience.of(session.clock(), LIMIT, INTERVAL);
         do {
-            Optional<ComposeStatus> well = ComposeStatus.of(project, node)
+            Optional<ComposeStatus> well = ComposeStatus.of(session, project, node)
                     .filter(ComposeStatus::allWell)
                     .filter(status -> status.names(all));
             if (well.isPresent()) {

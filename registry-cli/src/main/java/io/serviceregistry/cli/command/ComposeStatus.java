@@ -21,8 +21,9 @@ record ComposeStatus(boolean allWell, ObjectNode json) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** What a node says; empty when nothing can be run in its container. */
-    static Optional<ComposeStatus> of(ComposeProject project, ComposeNode node) {
-        return project.status(node).map(status -> new ComposeStatus(status.allWell(), parsed(status.json())));
+    static Optional<ComposeStatus> of(Session session, ComposeProject project, ComposeNode node) {
+        return project.status(node, session.trust().lent())
+                .map(status -> new ComposeStatus(status.allWell(), parsed(status.json())));
     }
 
     /** The node that leads; "null" when none does. */

@@ -19,7 +19,7 @@ record DurationOrWord(@Nullable Duration duration) {
         }
     }
 
-    /** {@code --remove-after}: a duration or {@code never}. */
+    /** {@code --remove-after}, and {@code --for} of a grant: a duration or {@code never}. */
     static final class RemoveAfter implements ITypeConverter<DurationOrWord> {
         @Override
         public DurationOrWord convert(String value) {

@@ -41,7 +41,20 @@ final class Examples {
         backup restore registry.backup --config node.yaml
         certs init certs --cluster prod n1=host1 n2=host2 n3=host3
         certs add certs n4=host4,10.0.0.4
+        certs client certs payments
         certs renew certs
+        token new ana --out ana.token --operators operators
+        token create pay --allow register:payments --out pay.token
+        token list
+        token revoke pay
+        grant set anonymous --allow discover:payments --for 7d
+        grant list
+        grant revoke anonymous
+        access check
+        access close
+        access open
+        whoami --token-file pay.token
+        history payments p1
         transfer-leadership n2
         chaos --faults 8 --kinds kill,pause
         completion

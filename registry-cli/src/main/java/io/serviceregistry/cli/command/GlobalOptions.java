@@ -37,6 +37,28 @@ public final class GlobalOptions {
     private @Nullable String ca;
 
     @Option(
+            names = "--token-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description =
+                    "Send the token in this file. Default: REGISTRY_TOKEN_FILE, REGISTRY_TOKEN, then the local cluster's.")
+    private @Nullable String tokenFile;
+
+    @Option(
+            names = "--cert",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "Show this client certificate, in PEM. Default: REGISTRY_CERT.")
+    private @Nullable String cert;
+
+    @Option(
+            names = "--key",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "Its key. Default: REGISTRY_KEY, then the certificate's file.")
+    private @Nullable String key;
+
+    @Option(
             names = "--dir",
             scope = ScopeType.INHERIT,
             paramLabel = "DIR",
@@ -74,6 +96,18 @@ public final class GlobalOptions {
 
     Optional<String> ca() {
         return Optional.ofNullable(ca);
+    }
+
+    Optional<String> tokenFile() {
+        return Optional.ofNullable(tokenFile);
+    }
+
+    Optional<String> cert() {
+        return Optional.ofNullable(cert);
+    }
+
+    Optional<String> key() {
+        return Optional.ofNullable(key);
     }
 
     Duration timeout() {

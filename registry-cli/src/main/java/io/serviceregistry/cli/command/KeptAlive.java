@@ -1,9 +1,11 @@
 package io.serviceregistry.cli.command;
 
 import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.ErrorReport;
 import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.cli.output.InstanceText;
 import io.serviceregistry.cli.output.WriteJson;
+import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistrationListener;
@@ -121,9 +123,24 @@ final class KeptAlive {
 
     /** Says on standard error what becomes of the registration: standard output may be the command's. */
     private final class Narrator implements RegistrationListener {
+        private boolean wasRegistered; // before that a refusal is the command's error
+        private boolean refused;
+
+        @Override
+        public void refused(AccessRefusedException refusal) {
+            refused = true;
+            if (wasRegistered) {
+                say(ErrorReport.of(refusal).message() + "; trying on");
+            }
+        }
+
         @Override
         public void stateChanged(RegistrationState previous, RegistrationState current) {
-            if (current instanceof RegistrationState.Unreachable) {
+            if (current instanceof RegistrationState.Registered) {
+                wasRegistered = true;
+                refused = false;
+            }
+            if (current instanceof RegistrationState.Unreachable && !refused) {
                 say("no node answers renewals; trying on");
             } else if (current instanceof RegistrationState.Registering
                     && !(previous instanceof RegistrationState.Registering)) {

@@ -22,6 +22,7 @@ final class NodeStart {
 
     private static final Duration INTERVAL = Duration.ofMillis(150);
     private static final int LAST_WORDS = 3;
+    private static final int LEVEL_OF_GRANTS = 4;
 
     private final Session session;
     private final LocalCluster cluster;
@@ -77,12 +78,19 @@ final class NodeStart {
     /** Of all nodes: the whole cluster must serve. Of some: they must, together with a leader. */
     private boolean serve(ClusterReport report, Set<String> awaited) {
         if (awaited.size() == report.members().size()) {
-            return report.isServing();
+            return report.isServing() && (!cluster.plan().secure() || takesGrants(report));
         }
         return report.leader().isPresent()
                 && report.members().stream()
                         .filter(member -> awaited.contains(member.id()))
                         .allMatch(MemberReport::healthy);
+    }
+
+    /** A new cluster does a moment after it serves, and the next command may make a token. */
+    private static boolean takesGrants(ClusterReport report) {
+        return report.members().stream()
+                .map(MemberReport::status)
+                .allMatch(status -> status != null && status.featureLevel() >= LEVEL_OF_GRANTS);
     }
 
     private void tellProgress(ClusterReport report, Set<String> awaited) {

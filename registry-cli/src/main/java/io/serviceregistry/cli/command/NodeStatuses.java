@@ -6,15 +6,16 @@ import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.cli.output.NodeJson;
 import io.serviceregistry.cli.output.NodeText;
 import io.serviceregistry.cli.output.WriteJson;
-import io.serviceregistry.client.ClientTls;
+import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
         name = "status",
         description = {
             "Ask each node what it knows of itself, in whatever state the cluster is.",
-            "Exit code 0 when all answer and are ready, 4 otherwise."
+            "Exit code 0 when all answer and are ready, 7 when one refuses the caller, 4 otherwise."
         })
 final class NodeStatuses implements Callable<Integer> {
     private final Session session;
@@ -43,9 +44,10 @@ final class NodeStatuses implements Callable<Integer> {
         List<String> addresses = nodes.isEmpty() ? session.allAddresses() : nodes;
         Map<String, NodeStatus> answers = new LinkedHashMap<>();
         Map<String, String> errors = new LinkedHashMap<>();
-        Optional<ClientTls> tls =
-                nodes.isEmpty() ? session.trust().find() : session.trust().findFor(nodes);
-        try (RegistryClient client = session.connectToEach(addresses, tls.orElse(null))) {
+        Set<String> refusing = new HashSet<>();
+        Credentials credentials =
+                nodes.isEmpty() ? session.trust().usual() : session.trust().of(nodes);
+        try (RegistryClient client = session.connectToEach(addresses, credentials)) {
             Map<String, CompletableFuture<NodeStatus>> asked = new LinkedHashMap<>();
             addresses.forEach(address -> asked.put(address, client.async().status(address)));
             asked.forEach((address, answer) -> {
@@ -55,14 +57,20 @@ final class NodeStatuses implements Callable<Integer> {
                     if (!(e.getCause() instanceof RegistryException refused)) {
                         throw e;
                     }
+                    if (refused instanceof AccessRefusedException) {
+                        refusing.add(address);
+                    }
                     errors.put(address, String.valueOf(refused.getMessage()));
                 }
             });
         }
         session.answer(json(addresses, answers, errors), () -> {
-            session.terminal().answer(NodeText.table(addresses, answers));
+            session.terminal().answer(NodeText.table(addresses, answers, refusing));
             errors.forEach((address, error) -> session.terminal().notice(address + ": " + error));
         });
+        if (!refusing.isEmpty()) {
+            return ExitCode.REFUSED.number();
+        }
         boolean allReady = errors.isEmpty() && answers.values().stream().allMatch(NodeStatus::ready);
         return (allReady ? ExitCode.OK : ExitCode.UNAVAILABLE).number();
     }

@@ -30,7 +30,8 @@ import picocli.CommandLine.ScopeType;
             "3:not found",
             "4:unavailable; nothing was applied",
             "5:indeterminate: it may have been applied",
-            "6:fenced: a newer registration holds the instance", "7:refused: no valid token, or a missing right"
+            "6:fenced: a newer registration holds the instance",
+            "7:refused: no valid token, or a missing right"
         })
 public final class RegistryCtl extends CommandGroup {
     private static final char UNREADABLE = '\uFFFD';
@@ -85,7 +86,23 @@ public final class RegistryCtl extends CommandGroup {
                 .addSubcommand(new CommandLine(new CertsCommand())
                         .addSubcommand(new CertsCommand.Init(session))
                         .addSubcommand(new CertsCommand.Add(session))
+                        .addSubcommand(new CertsCommand.Client(session))
                         .addSubcommand(new CertsCommand.RenewAll(session)))
+                .addSubcommand(new CommandLine(new TokenCommand())
+                        .addSubcommand(new TokenCommand.New(session))
+                        .addSubcommand(new TokenCommand.Create(session))
+                        .addSubcommand(new TokenCommand.ListAll(session))
+                        .addSubcommand(new TokenCommand.Revoke(session)))
+                .addSubcommand(new CommandLine(new GrantCommand())
+                        .addSubcommand(new GrantCommand.Set(session))
+                        .addSubcommand(new GrantCommand.ListAll(session))
+                        .addSubcommand(new GrantCommand.Revoke(session)))
+                .addSubcommand(new CommandLine(new AccessCommand())
+                        .addSubcommand(new AccessCommand.Check(session))
+                        .addSubcommand(new AccessCommand.Close(session))
+                        .addSubcommand(new AccessCommand.Open(session)))
+                .addSubcommand(new WhoAmI(session))
+                .addSubcommand(new History(session))
                 .addSubcommand(new TransferLeadership(session))
                 .addSubcommand(new Chaos(session))
                 .addSubcommand(new Completion(session))

@@ -9,7 +9,6 @@ import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.cli.output.ProgressLine;
 import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.time.Clock;
-import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.RegistryClient;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 public final class Session {
     private final GlobalOptions options;
     private final Surroundings surroundings;
+    private final Trust trust;
 
     /** The options may still be unparsed: they are read when a command runs. */
     public Session(GlobalOptions options, Surroundings surroundings) {
         this.options = options;
         this.surroundings = surroundings;
+        this.trust = new Trust(surroundings, this);
     }
 
     Terminal terminal() {
@@ -104,25 +105,25 @@ public final class Session {
 
     /** A client of these nodes, which {@link Addresses} has found: any of them may answer a call. */
     RegistryClient connect(List<String> addresses) {
-        return client(addresses, trust().find().orElse(null)).build();
+        return client(addresses, trust.usual()).build();
     }
 
     /** A client for asking these nodes each for itself: one attempt may take all the time, for no other node will do. */
-    RegistryClient connectToEach(List<String> addresses, @Nullable ClientTls tls) {
-        return client(addresses, tls).attemptTimeout(options.timeout()).build();
+    RegistryClient connectToEach(List<String> addresses, Credentials credentials) {
+        return client(addresses, credentials).attemptTimeout(options.timeout()).build();
     }
 
-    /** Which CA counts for which nodes. */
+    /** Which credentials count for which nodes. */
     Trust trust() {
-        return new Trust(surroundings, this);
+        return trust;
     }
 
-    private RegistryClient.Builder client(List<String> addresses, @Nullable ClientTls tls) {
+    private RegistryClient.Builder client(List<String> addresses, Credentials credentials) {
         RegistryClient.Builder client = RegistryClient.builder()
                 .name("registryctl")
                 .addresses(addresses)
                 .callDeadline(options.timeout());
-        return tls == null ? client : client.tls(tls);
+        return credentials.applyTo(client);
     }
 
     /** The local cluster, running or not; empty when there is none. */

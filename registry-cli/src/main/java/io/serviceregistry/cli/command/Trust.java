@@ -1,18 +1,32 @@
 package io.serviceregistry.cli.command;
 
+import io.serviceregistry.cli.compose.LentCredentials;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalNode;
 import io.serviceregistry.client.ClientTls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
-/** Which CA to trust: that of the option, else of the environment, else of the local cluster for its own nodes. Empty means plaintext. */
+/**
+ * Which CA to trust and what to show: by the options, else by the environment, else the local cluster's for its own nodes.
+ *
+ * <p>The local token goes only with the local CA, so that whoever else listens at a local port never gets it.
+ */
 final class Trust {
-    private static final String VARIABLE = "REGISTRY_CA";
     private static final String JVM_ROOTS = "system";
 
     private final Surroundings surroundings;
     private final Session session;
+    private final Map<Path, String> pipedTokens = new ConcurrentHashMap<>(); // a command may make several clients
 
     Trust(Surroundings surroundings, Session session) {
         this.surroundings = surroundings;
@@ -20,52 +34,134 @@ final class Trust {
     }
 
     /** For the nodes that {@link Addresses} finds. */
-    Optional<ClientTls> find() {
-        Optional<List<String>> named = session.namedAddresses();
-        return named.isPresent()
-                ? findFor(named.get())
-                : findNamed().or(() -> session.findLocalCluster().flatMap(Trust::own));
+    Credentials usual() {
+        return session.namedAddresses()
+                .map(this::of)
+                .orElseGet(() -> choose(surroundings::variable, session.findLocalCluster(), true));
     }
 
     /** For nodes that the user named. While the local cluster is stopped, others may have its ports. */
-    Optional<ClientTls> findFor(List<String> addresses) {
-        List<String> here = addresses.stream()
+    Credentials of(List<String> addresses) {
+        List<String> named = addresses.stream()
                 .map(address -> address.replaceFirst("^localhost:", LocalNode.HOST + ':'))
-                .filter(address -> address.startsWith(LocalNode.HOST + ':'))
                 .toList();
-        if (here.isEmpty()) {
-            return findNamed();
+        if (named.stream().noneMatch(address -> address.startsWith(LocalNode.HOST + ':'))) {
+            return named();
         }
-        return findNamed()
-                .or(() -> session.findLocalCluster()
-                        .filter(cluster -> cluster.plan().tls())
-                        .filter(cluster -> cluster.plan().nodes().stream()
-                                .map(LocalNode::grpcAddress)
-                                .anyMatch(here::contains))
-                        .filter(LocalCluster::isRunning)
-                        .flatMap(Trust::own));
+        Optional<LocalCluster> local = session.findLocalCluster()
+                .filter(cluster -> cluster.plan().tls())
+                .filter(LocalCluster::isRunning);
+        List<String> own = local.stream()
+                .flatMap(cluster -> cluster.plan().nodes().stream())
+                .map(LocalNode::grpcAddress)
+                .toList();
+        return Collections.disjoint(own, named)
+                ? named()
+                : choose(surroundings::variable, local, own.containsAll(named));
     }
 
     /** For commands that manage the local cluster: the environment may be set for another. */
-    Optional<ClientTls> findFor(LocalCluster cluster) {
-        return session.options().ca().map(this::trusting).or(() -> own(cluster));
+    Credentials of(LocalCluster cluster) {
+        return choose(name -> Optional.empty(), Optional.of(cluster), true);
     }
 
-    /** What the option or the environment names. */
-    Optional<ClientTls> findNamed() {
-        return session.options().ca().or(() -> surroundings.variable(VARIABLE)).map(this::trusting);
+    /** What the options or the environment name. */
+    Credentials named() {
+        return choose(surroundings::variable, Optional.empty(), false);
+    }
+
+    /** The same, for the registryctl in a container. */
+    LentCredentials lent() {
+        Credentials named = named();
+        LentCredentials lent = new LentCredentials();
+        ClientTls tls = named.tls();
+        if (tls != null) {
+            tls.roots()
+                    .ifPresentOrElse(
+                            file -> lent.addFile("REGISTRY_CA", bytes(file)),
+                            () -> lent.addValue("REGISTRY_CA", JVM_ROOTS));
+            tls.certificate().ifPresent(file -> lent.addFile("REGISTRY_CERT", bytes(file)));
+            tls.key().ifPresent(file -> lent.addFile("REGISTRY_KEY", bytes(file)));
+        }
+        if (named.tokenFile() != null) {
+            lent.addFile("REGISTRY_TOKEN_FILE", bytes(named.tokenFile()));
+        } else if (named.token() != null) {
+            lent.addFile("REGISTRY_TOKEN_FILE", named.token().getBytes(StandardCharsets.UTF_8));
+        }
+        return lent;
+    }
+
+    private Credentials choose(
+            Function<String, Optional<String>> environment, Optional<LocalCluster> local, boolean localAlone) {
+        ClientTls tls = findTls(environment, local).orElse(null);
+        Path file = session.options()
+                .tokenFile()
+                .or(() -> environment.apply("REGISTRY_TOKEN_FILE"))
+                .map(name -> file("--token-file", name))
+                .orElse(null);
+        if (file != null) {
+            return Files.isRegularFile(file) || !Files.exists(file)
+                    ? new Credentials(tls, file, null)
+                    : new Credentials(
+                            tls,
+                            null,
+                            pipedTokens.computeIfAbsent(file, pipe -> new String(bytes(pipe), StandardCharsets.UTF_8)));
+        }
+        String token = environment.apply("REGISTRY_TOKEN").orElse(null);
+        if (token != null || tls == null || tls.certificate().isPresent() || !localAlone) {
+            return new Credentials(tls, null, token);
+        }
+        Optional<Path> trusted = tls.roots().map(Path::normalize);
+        return new Credentials(
+                tls,
+                local.filter(cluster -> cluster.findRoots().equals(trusted))
+                        .flatMap(LocalCluster::findToken)
+                        .orElse(null),
+                null);
+    }
+
+    private Optional<ClientTls> findTls(Function<String, Optional<String>> environment, Optional<LocalCluster> local) {
+        GlobalOptions options = session.options();
+        Optional<ClientTls> tls = options.ca()
+                .or(() -> environment.apply("REGISTRY_CA"))
+                .map(this::trusting)
+                .or(() -> local.flatMap(LocalCluster::findRoots).map(ClientTls::trusting));
+        Optional<Path> cert =
+                options.cert().or(() -> environment.apply("REGISTRY_CERT")).map(name -> file("--cert", name));
+        Optional<Path> key =
+                options.key().or(() -> environment.apply("REGISTRY_KEY")).map(name -> file("--key", name));
+        if (cert.isEmpty()) {
+            if (options.key().isPresent()) {
+                throw new IllegalArgumentException("--key goes with --cert");
+            }
+            return tls;
+        }
+        if (tls.isEmpty()) {
+            throw new IllegalArgumentException("--cert and REGISTRY_CERT need TLS: give --ca or REGISTRY_CA");
+        }
+        return Optional.of(tls.get().withCertificate(cert.get(), key.orElse(cert.get())));
     }
 
     private ClientTls trusting(String ca) {
-        if (ca.isBlank()) {
-            throw new IllegalArgumentException("--ca: '' (expected: a PEM file, or " + JVM_ROOTS + ')');
-        }
-        return ca.equals(JVM_ROOTS)
-                ? ClientTls.trustingJvmRoots()
-                : ClientTls.trusting(surroundings.workingDirectory().resolve(ca));
+        return ca.equals(JVM_ROOTS) ? ClientTls.trustingJvmRoots() : ClientTls.trusting(file("--ca", ca));
     }
 
-    private static Optional<ClientTls> own(LocalCluster cluster) {
-        return cluster.findRoots().map(ClientTls::trusting);
+    private Path file(String option, String name) {
+        if (name.isBlank()) {
+            throw new IllegalArgumentException(option + ": '' (expected: a file)");
+        }
+        return surroundings.workingDirectory().resolve(name);
+    }
+
+    private static byte[] bytes(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] content = in.readNBytes(LentCredentials.MAX_BYTES + 1);
+            if (content.length > LentCredentials.MAX_BYTES) {
+                throw new IllegalArgumentException(file + " has more than " + LentCredentials.MAX_BYTES + " bytes");
+            }
+            return content;
+        } catch (IOException e) {
+            throw new IllegalArgumentException(file + " is no file that this user may read", e);
+        }
     }
 }

@@ -65,6 +65,9 @@ final class Watch implements Callable<Integer> {
             if (last instanceof WatchState.Rejected rejected) {
                 throw rejected.cause();
             }
+            if (last.refusal().isPresent()) {
+                throw last.refusal().get();
+            }
         }
         return 0;
     }
@@ -98,6 +101,10 @@ final class Watch implements Callable<Integer> {
 
         @Override
         public void stateChanged(WatchState previous, WatchState current) {
+            if (current.refusal().isPresent()) {
+                ended.complete(current);
+                return;
+            }
             condition.line(current).ifPresent(line -> session.terminal().notice("registryctl: " + line));
             if (current.isFinal()) {
                 ended.complete(current);

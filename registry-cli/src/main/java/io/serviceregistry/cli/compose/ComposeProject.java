@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The nodes of one project, in whatever state they are. Asks the engine anew at every question. Used by one thread. */
@@ -13,6 +14,9 @@ public final class ComposeProject {
 
     private static final String INSPECTED =
             "{{index .Config.Labels \"com.docker.compose.service\"}}{{range .Config.Env}}\n{{.}}{{end}}";
+
+    /** Of registryctl, for files of no use and for a refused caller: waiting mends neither. */
+    private static final Set<Integer> LASTING_EXIT_CODES = Set.of(2, 7);
 
     private final Program docker;
     private final Program compose;
@@ -108,9 +112,12 @@ public final class ComposeProject {
     }
 
     /** What {@code cluster status} says in a node's container, as JSON; empty when nothing can be run there. */
-    public Optional<Status> status(ComposeNode node) {
+    public Optional<Status> status(ComposeNode node, LentCredentials credentials) {
         Program.Ended ended =
-                docker.run("exec", node.container(), "registryctl", "--output", "json", "cluster", "status");
+                credentials.exec(docker, node.container(), "registryctl", "--output", "json", "cluster", "status");
+        if (LASTING_EXIT_CODES.contains(ended.exitCode())) {
+            throw new ComposeException("registryctl in the container of " + node.id() + " says: " + ended.lastWords());
+        }
         return ended.out().isBlank() ? Optional.empty() : Optional.of(new Status(ended.exitCode() == 0, ended.out()));
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A program with its first arguments, run again and again. */
 record Program(List<String> beginning) {
@@ -21,10 +22,17 @@ record Program(List<String> beginning) {
 
     /** Runs it to its end. */
     Ended run(String... arguments) {
+        return runWith(Map.of(), arguments);
+    }
+
+    /** The same, with more variables. */
+    Ended runWith(Map<String, String> environment, String... arguments) {
         List<String> command = new ArrayList<>(beginning);
         command.addAll(List.of(arguments));
         try {
-            Process process = new ProcessBuilder(command).start();
+            ProcessBuilder builder = new ProcessBuilder(command);
+            builder.environment().putAll(environment);
+            Process process = builder.start();
             process.getOutputStream().close();
             List<String> errors = new ArrayList<>();
             Thread reader = new Thread(

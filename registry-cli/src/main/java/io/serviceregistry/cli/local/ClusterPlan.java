@@ -12,8 +12,9 @@ import java.util.stream.IntStream;
  * @param portOffset added to every port
  * @param clusterId of which cluster the nodes are; fixed as well
  * @param tls whether the nodes require TLS; changes while all are stopped
+ * @param secure whether callers need rights too; never taken back, as the data says so from then on
  */
-public record ClusterPlan(int nodeCount, int portOffset, String clusterId, boolean tls) {
+public record ClusterPlan(int nodeCount, int portOffset, String clusterId, boolean tls, boolean secure) {
     /** Of a cluster that began with an empty registry. */
     public static final String LOCAL = "local";
 
@@ -30,7 +31,15 @@ public record ClusterPlan(int nodeCount, int portOffset, String clusterId, boole
         this(nodeCount, portOffset, clusterId, false);
     }
 
+    /** Of a cluster that is open. */
+    public ClusterPlan(int nodeCount, int portOffset, String clusterId, boolean tls) {
+        this(nodeCount, portOffset, clusterId, tls, false);
+    }
+
     public ClusterPlan {
+        if (secure && !tls) {
+            throw new IllegalArgumentException("a secure cluster requires TLS, until 'cluster down --delete-data'");
+        }
         if (nodeCount != 3 && nodeCount != 5) {
             throw new IllegalArgumentException("nodes: " + nodeCount + " (expected: 3 or 5)");
         }
@@ -42,12 +51,17 @@ public record ClusterPlan(int nodeCount, int portOffset, String clusterId, boole
 
     /** The same cluster at other ports. */
     public ClusterPlan elsewhere(int otherPortOffset) {
-        return new ClusterPlan(nodeCount, otherPortOffset, clusterId, tls);
+        return new ClusterPlan(nodeCount, otherPortOffset, clusterId, tls, secure);
     }
 
     /** The same cluster with or without TLS. */
     public ClusterPlan withTls(boolean required) {
-        return new ClusterPlan(nodeCount, portOffset, clusterId, required);
+        return new ClusterPlan(nodeCount, portOffset, clusterId, required, secure);
+    }
+
+    /** The same cluster with TLS and rights. */
+    public ClusterPlan secured() {
+        return new ClusterPlan(nodeCount, portOffset, clusterId, true, true);
     }
 
     /** The nodes in the order of their ids. */

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Sees to it that nobody has to think of the certificates of a local cluster. */
+/** Sees to it that nobody has to think of the certificates and the token of a local cluster. */
 final class LocalCertificates {
     private static final Duration RENEW_BEFORE = Duration.ofDays(30); // well before 'cluster status' warns
     private static final List<String> HOSTS = List.of("localhost", LocalNode.HOST);
@@ -23,13 +23,15 @@ final class LocalCertificates {
                 .toList();
         if (!certs.hasCa()) {
             certs.init(all, now);
-            return;
         }
         List<NodeNames> due = all.stream()
                 .filter(node -> !certs.serves(node, now.plus(RENEW_BEFORE)))
                 .toList();
         if (!due.isEmpty()) {
             certs.issue(due, now);
+        }
+        if (plan.secure()) {
+            new LocalOperator(certs).provide();
         }
     }
 }

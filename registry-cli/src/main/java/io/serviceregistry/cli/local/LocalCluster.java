@@ -41,20 +41,21 @@ public final class LocalCluster {
         return folder.findPlan().map(plan -> new LocalCluster(folder, plan, clock));
     }
 
-    /** The cluster that lives in the folder, made now if there is none. Once it has data, only TLS may change. */
+    /** The cluster that lives in the folder, made now if there is none. Once it has data, only its security may change. */
     public static LocalCluster findOrCreate(StateFolder folder, ClusterPlan wanted, Clock clock) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             Optional<ClusterPlan> existing = folder.findPlan();
             if (existing.isEmpty() || !folder.hasData(existing.get())) {
                 folder.create(wanted);
-            } else if (!existing.get().withTls(wanted.tls()).equals(wanted)) {
+            } else if (!existing.get().secured().equals(wanted.secured())) {
                 throw new LocalClusterException("the cluster in " + folder.root() + " has "
                         + existing.get().nodeCount() + " nodes and port offset "
                         + existing.get().portOffset()
                         + "; use another --dir, or delete it with 'cluster down --delete-data'");
-            } else if (existing.get().tls() != wanted.tls()) {
+            } else if (!existing.get().equals(wanted)) {
                 new LocalCluster(folder, existing.get(), clock)
-                        .requireStopped("to turn TLS on or off, run 'cluster down' first: the data stays");
+                        .requireStopped(
+                                "to turn TLS on or off, or rights on, run 'cluster down' first: the data stays");
                 folder.create(wanted);
             }
             return new LocalCluster(folder, wanted, clock);
@@ -121,6 +122,13 @@ public final class LocalCluster {
     /** The file of its CA; empty when it speaks plaintext. */
     public Optional<Path> findRoots() {
         return plan.tls() ? Optional.of(folder.certs().roots()) : Optional.empty();
+    }
+
+    /** The file of its operator's token; empty unless it is secure. */
+    public Optional<Path> findToken() {
+        return plan.secure()
+                ? Optional.of(new LocalOperator(folder.certs()).token()).filter(Files::exists)
+                : Optional.empty();
     }
 
     /** Where none of its processes is, nodes that were started in another way may have its ports. */

@@ -13,7 +13,11 @@ final class NodeConfigFile {
     static void write(ClusterPlan plan, LocalNode node, NodeFolder folder) throws IOException {
         Files.createDirectories(folder.root());
         String tls = plan.tls() ? tls(folder.certs(), node) : "";
-        Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls);
+        String auth = plan.secure()
+                ? "auth:\n  mode: closed\n  operators: "
+                        + quoted(new LocalOperator(folder.certs()).operators().toString()) + '\n'
+                : "";
+        Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls + auth);
     }
 
     /** The configuration of one node: the cluster as all nodes know it, then the node itself. */

@@ -24,6 +24,7 @@ public record StateFolder(Path root) {
     private static final String PORT_OFFSET = "port-offset";
     private static final String CLUSTER_ID = "cluster-id";
     private static final String TLS = "tls";
+    private static final String SECURE = "secure";
     static final String CERTS = "certs";
 
     public StateFolder {
@@ -43,7 +44,8 @@ public record StateFolder(Path root) {
                     number(properties, NODES),
                     number(properties, PORT_OFFSET),
                     properties.getProperty(CLUSTER_ID, ClusterPlan.LOCAL),
-                    Boolean.parseBoolean(properties.getProperty(TLS))));
+                    Boolean.parseBoolean(properties.getProperty(TLS)),
+                    Boolean.parseBoolean(properties.getProperty(SECURE))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (IllegalArgumentException e) {
@@ -68,6 +70,7 @@ public record StateFolder(Path root) {
         properties.setProperty(PORT_OFFSET, Integer.toString(plan.portOffset()));
         properties.setProperty(CLUSTER_ID, plan.clusterId());
         properties.setProperty(TLS, Boolean.toString(plan.tls()));
+        properties.setProperty(SECURE, Boolean.toString(plan.secure()));
         try {
             Files.createDirectories(root);
             if (hadTls && !plan.tls()) {

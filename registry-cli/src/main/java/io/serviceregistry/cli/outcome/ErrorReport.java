@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * What a failed command says: one line, or the error object of JSON mode, and how the process ends.
@@ -24,6 +25,13 @@ import java.util.TreeMap;
  * @param particulars what else is known, such as the field, the value and the rule it breaks
  */
 public record ErrorReport(ExitCode exitCode, String reason, String message, Map<String, String> particulars) {
+    private static final Pattern SECRET = Pattern.compile("(reg_[\\w.-]{1,64}_)[0-9a-f]{64}");
+
+    /** Messages quote wrong arguments, and one of them may be a token. */
+    public ErrorReport {
+        message = SECRET.matcher(message).replaceAll("$1...");
+    }
+
     /** What there is to say of anything thrown. */
     public static ErrorReport of(Throwable thrown) {
         if (thrown instanceof RegistryException refused) {
@@ -81,9 +89,10 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
         ErrorReason reason = refused.reason();
         return switch (reason) {
             case INVALID_FIELD, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE -> ExitCode.USAGE;
-            case INSTANCE_NOT_FOUND, LEASE_UNKNOWN, OVERRIDE_NOT_FOUND, MEMBER_NOT_FOUND, GRANT_NOT_FOUND -> ExitCode.NOT_FOUND;
+            case INSTANCE_NOT_FOUND, LEASE_UNKNOWN, OVERRIDE_NOT_FOUND, MEMBER_NOT_FOUND, GRANT_NOT_FOUND ->
+                ExitCode.NOT_FOUND;
             case UNAUTHENTICATED, PERMISSION_DENIED -> ExitCode.REFUSED;
-case LEASE_REPLACED -> ExitCode.FENCED;
+            case LEASE_REPLACED -> ExitCode.FENCED;
             case INDETERMINATE, REQUEST_TOO_OLD -> ExitCode.INDETERMINATE;
             case NO_LEADER,
                     NOT_READY,
@@ -95,7 +104,8 @@ case LEASE_REPLACED -> ExitCode.FENCED;
                     DEADLINE_PASSED,
                     UNREACHABLE,
                     TOO_MANY_WATCHES,
-                    WATCH_TOO_SLOW, PERMISSION_CHANGED,
+                    WATCH_TOO_SLOW,
+                    PERMISSION_CHANGED,
                     TOO_MANY_REQUESTS_REMEMBERED -> ExitCode.UNAVAILABLE;
             case INSTANCE_EXISTS,
                     REVISION_MISMATCH,
@@ -104,7 +114,9 @@ case LEASE_REPLACED -> ExitCode.FENCED;
                     REQUEST_ID_REUSED,
                     SERVICE_NOT_HELD,
                     MEMBERSHIP_REFUSED,
-                    TOO_MANY_OVERRIDES, TOO_MANY_GRANTS, TOKEN_EXISTS,
+                    TOO_MANY_OVERRIDES,
+                    TOO_MANY_GRANTS,
+                    TOKEN_EXISTS,
                     FEATURE_LEVEL_TOO_LOW,
                     INTERNAL,
                     CANCELLED,
@@ -115,6 +127,9 @@ case LEASE_REPLACED -> ExitCode.FENCED;
     /** Names the option that may help. Silence is the one failure that a longer wait may. */
     private static String withHint(RegistryException refused) {
         String line = oneLine(refused);
+        if (refused.reason() == ErrorReason.UNAUTHENTICATED) {
+            return line + "; --token-file, REGISTRY_TOKEN_FILE or REGISTRY_TOKEN gives the token";
+        }
         if (line.contains("requires TLS")) {
             return line + "; --ca or REGISTRY_CA names the file of the CA";
         }

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.output;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.certs.ClientCertificate;
 import io.serviceregistry.cli.certs.NodeCertificate;
 import io.serviceregistry.cli.certs.NodeNames;
 import java.util.List;
@@ -12,7 +13,7 @@ public final class CertsJson {
     private CertsJson() {}
 
     /** The answer of every command of {@code certs}. */
-    public static ObjectNode of(CertsFolder folder, List<NodeCertificate> issued) {
+    public static ObjectNode of(CertsFolder folder, List<NodeCertificate> issued, List<ClientCertificate> clients) {
         ObjectNode json = WriteJson.empty().put("ca", folder.roots().toString());
         ArrayNode nodes = json.putArray("nodes");
         for (NodeCertificate certificate : issued) {
@@ -25,6 +26,15 @@ public final class CertsJson {
                     .put("expires_at", certificate.expiresAt().toString())
                     .putArray("hosts");
             names.hosts().forEach(hosts::add);
+        }
+        ArrayNode list = json.putArray("clients");
+        for (ClientCertificate client : clients) {
+            String name = client.workload().name();
+            list.addObject()
+                    .put("who", client.workload().uri())
+                    .put("cert", folder.clientCertificateOf(name).toString())
+                    .put("key", folder.clientKeyOf(name).toString())
+                    .put("expires_at", client.expiresAt().toString());
         }
         return json;
     }

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.output;
 
 import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.certs.ClientCertificate;
 import io.serviceregistry.cli.certs.NodeCertificate;
 import io.serviceregistry.cli.certs.NodeNames;
 import java.util.List;
@@ -34,5 +35,19 @@ public final class CertsText {
                 "    key: " + folder.keyOf(id).toAbsolutePath(),
                 "    ca: " + folder.rootsOf(id).toAbsolutePath(),
                 "Clients need " + folder.roots() + ". Keep " + folder.caKey() + " to yourself.");
+    }
+
+    /** One line for each client. */
+    public static Table clients(CertsFolder folder, List<ClientCertificate> issued) {
+        Table table = new Table("CLIENT", "EXPIRES", "CERT", "KEY");
+        for (ClientCertificate client : issued) {
+            String name = client.workload().name();
+            table.row(
+                    client.workload().uri(),
+                    client.expiresAt().toString(),
+                    folder.clientCertificateOf(name).toString(),
+                    folder.clientKeyOf(name).toString());
+        }
+        return table;
     }
 }

@@ -23,7 +23,7 @@ public final class ClusterText {
             table.row(
                     Cell.of(member.id()),
                     new Cell(member.role(), member.role().equals("leader") ? Tone.STRONG : Tone.PLAIN),
-                    member.healthy() ? new Cell("yes", Tone.GOOD) : new Cell("no", Tone.BAD),
+                    health(member),
                     Cell.of(member.seat().grpc()),
                     Cell.of(member.seat().peer()),
                     Cell.of(position == null ? "-" : Long.toString(position.revision())),
@@ -48,6 +48,13 @@ public final class ClusterText {
             }
         }
         return lines;
+    }
+
+    private static Cell health(MemberReport member) {
+        if (member.refuses()) {
+            return new Cell("unknown", Tone.ATTENTION);
+        }
+        return member.healthy() ? new Cell("yes", Tone.GOOD) : new Cell("no", Tone.BAD);
     }
 
     /** Where the member's state was last found to be that of the others, by the cluster itself. */
@@ -75,7 +82,9 @@ public final class ClusterText {
                     + " leads, all digests agree.";
         }
         Tone tone = report.agreement() == Agreement.DIFFER || report.leader().isEmpty() ? Tone.BAD : Tone.ATTENTION;
-        String leader = report.leader().map(id -> id + " leads; ").orElse("nobody leads; ");
+        String leader = report.leader()
+                .map(id -> id + " leads; ")
+                .orElse(report.members().stream().anyMatch(MemberReport::refuses) ? "" : "nobody leads; ");
         return style.paint(tone, "Not well") + ": " + leader + report.complaint() + ".";
     }
 }

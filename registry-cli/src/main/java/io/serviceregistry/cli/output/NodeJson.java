@@ -39,6 +39,11 @@ public final class NodeJson {
             putAgreement(one, member);
             putLevels(one, member);
             one.set("tls", member.status() == null ? null : tls(member.status().tls()));
+            one.put(
+                    "access",
+                    member.status() == null
+                            ? null
+                            : AccessText.word(member.status().accessMode()));
         }
         return json;
     }
@@ -100,6 +105,7 @@ public final class NodeJson {
                     .put("majority_digest", divergence.majorityDigest().isEmpty() ? null : divergence.majorityDigest());
         }
         json.set("tls", tls(status.tls()));
+        json.put("access", AccessText.word(status.accessMode()));
         return json;
     }
 

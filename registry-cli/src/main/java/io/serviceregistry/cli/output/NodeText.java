@@ -5,13 +5,14 @@ import io.serviceregistry.client.NodeStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** What nodes say of themselves, as people see it. */
 public final class NodeText {
     private NodeText() {}
 
     /** One line for each address; those that did not answer are not ready. */
-    public static Table table(List<String> addresses, Map<String, NodeStatus> answers) {
+    public static Table table(List<String> addresses, Map<String, NodeStatus> answers, Set<String> refusing) {
         Table table = new Table(
                 "ADDRESS",
                 "NODE",
@@ -33,7 +34,7 @@ public final class NodeText {
                         Cell.of(address),
                         Cell.of("-"),
                         Cell.of("-"),
-                        new Cell("no answer", Tone.BAD),
+                        new Cell(refusing.contains(address) ? "refuses this caller" : "no answer", Tone.BAD),
                         Cell.of("-"),
                         Cell.of("-"),
                         Cell.of("-"),

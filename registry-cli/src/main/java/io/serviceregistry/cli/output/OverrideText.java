@@ -54,7 +54,7 @@ public final class OverrideText {
         return text.toString();
     }
 
-    private static String ends(long expiresAtMillis, long registryTimeMillis) {
+    static String ends(long expiresAtMillis, long registryTimeMillis) {
         if (expiresAtMillis == 0) {
             return "-";
         }

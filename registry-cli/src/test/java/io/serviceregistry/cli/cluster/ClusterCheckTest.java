@@ -1,21 +1,28 @@
 package io.serviceregistry.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.cli.cluster.ClusterReport.Agreement;
 import io.serviceregistry.cli.local.NodeProcess;
 import io.serviceregistry.cli.testkit.Fixtures;
 import io.serviceregistry.cli.testkit.ManualClock;
+import io.serviceregistry.client.ErrorDetails;
+import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.NodeRole;
 import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.client.Outcome;
+import io.serviceregistry.client.UnauthenticatedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ClusterCheckTest {
@@ -23,6 +30,7 @@ class ClusterCheckTest {
     private static final List<Seat> THREE = List.of(seat("n1"), seat("n2"), seat("n3"));
 
     private final Map<String, Deque<NodeStatus>> script = new HashMap<>();
+    private final Set<String> refusing = new HashSet<>();
     private final List<String> asked = new ArrayList<>();
     private final ManualClock clock = new ManualClock();
     private final ClusterCheck check = new ClusterCheck(this::ask, Runnable::run, clock, Duration.ofSeconds(10));
@@ -82,6 +90,16 @@ class ClusterCheckTest {
         assertThat(report.agreement()).isEqualTo(Agreement.AGREE);
         assertThat(report.isAllWell()).isFalse();
         assertThat(report.complaint()).isEqualTo("not healthy: n3 (unreachable)");
+    }
+
+    @Test
+    void aNodeThatRefusesTheCallerIsNotCalledDead() {
+        says("n1", leader(41, "aa"));
+        refusing.addAll(List.of("n2", "n3"));
+        assertThat(check.compare(THREE).complaint()).isEqualTo("running, but refusing this caller: n2, n3");
+
+        refusing.add("n1");
+        assertThatThrownBy(() -> check.compare(THREE)).isInstanceOf(UnauthenticatedException.class);
     }
 
     @Test
@@ -154,6 +172,12 @@ class ClusterCheckTest {
     /** The next line of the node's script; the last one for ever. */
     private Optional<NodeStatus> ask(String address) {
         asked.add(address);
+        if (refusing.contains(address)) {
+            throw new UnauthenticatedException(
+                    "no token",
+                    new ErrorDetails(ErrorReason.UNAUTHENTICATED, Outcome.NOT_APPLIED, false, Map.of()),
+                    null);
+        }
         clock.pause(answersTake);
         Deque<NodeStatus> lines = script.getOrDefault(address, new ArrayDeque<>());
         return lines.size() > 1 ? Optional.of(lines.removeFirst()) : Optional.ofNullable(lines.peekFirst());

@@ -77,7 +77,7 @@ class ComposeProjectTest {
 
     @Test
     void aStatusThatIsNotWellIsOneAllTheSame() throws IOException {
-        assertThat(project.status(new ComposeNode("n1", "first", "c1")))
+        assertThat(project.status(new ComposeNode("n1", "first", "c1"), new LentCredentials()))
                 .hasValue(new ComposeProject.Status(false, "{\"leader\":\"n1\"}\n"));
         assertThat(scripts.asked("docker")).containsExactly("exec c1 registryctl --output json cluster status");
     }

@@ -176,10 +176,10 @@ class JsonShapeTest {
                         {"id":"n1","role":"leader","grpc":"127.0.0.1:7401","http":"127.0.0.1:7501","peer":"127.0.0.1:7701",\
                         "healthy":true,"revision":9,"digest":"8f0c1d2e3a4b5c6d","restarts":2,"agreed_index":40,"differs":false,\
                         "feature_level":1,"supported_feature_level":2,\
-                        "tls":{"mode":"off","certificate_expires_at":null,"plaintext_beyond_loopback":false}},\
+                        "tls":{"mode":"off","certificate_expires_at":null,"plaintext_beyond_loopback":false},"access":"open"},\
                         {"id":"n2","role":"paused","grpc":"127.0.0.1:7402","http":null,"peer":"127.0.0.1:7702",\
                         "healthy":false,"revision":null,"digest":null,"restarts":null,"agreed_index":null,"differs":null,\
-                        "feature_level":null,"supported_feature_level":null,"tls":null}]}""");
+                        "feature_level":null,"supported_feature_level":null,"tls":null,"access":null}]}""");
     }
 
     @Test
@@ -191,7 +191,7 @@ class JsonShapeTest {
                         "log_index":41,"commit_index":41,"snapshot_index":0,"disk_slow_millis":0,"revision":9,"digest":"8f0c",\
                         "registry_time_millis":120000,"services":1,"instances":2,"leases":2,"held_services":[],\
                         "compared_index":40,"agreed_index":40,"not_compared":[],"divergence":null,\
-                        "tls":{"mode":"off","certificate_expires_at":null,"plaintext_beyond_loopback":false}}""");
+                        "tls":{"mode":"off","certificate_expires_at":null,"plaintext_beyond_loopback":false},"access":"open"}""");
         assertThat(NodeJson.silent("127.0.0.1:7403", "connection refused")).hasToString("""
                         {"address":"127.0.0.1:7403","ready":false,"error":"connection refused"}""");
     }

@@ -1,0 +1,113 @@
+package io.serviceregistry.cli.cluster;
+
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.Member;
+import io.serviceregistry.client.MissingRight;
+import io.serviceregistry.client.MissingRights;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Who lacks a right, by all members.
+ *
+ * @param answers of those that answered
+ * @param unanswered why the others did not, by their ids
+ * @param within older calls do not count: a node remembers them for a day, though their caller may have a token by now
+ */
+public record AccessReport(List<MissingRights> answers, Map<String, String> unanswered, Duration within) {
+    /**
+     * Asks at these addresses first, since the members' own may mean nothing here, as outside a container network.
+     *
+     * @throws RegistryException when no node answers
+     */
+    public static AccessReport gather(RegistryClient client, List<String> addresses, Duration within) {
+        List<Member> members = client.listMembers().members();
+        Map<String, MissingRights> byNode = new TreeMap<>();
+        Map<String, RegistryException> failures = new LinkedHashMap<>();
+        Consumer<String> ask = address -> {
+            try {
+                MissingRights answer = client.listMissingRights(address);
+                byNode.put(answer.header().nodeId(), answer);
+            } catch (RegistryException e) {
+                failures.put(address, e);
+            }
+        };
+        addresses.forEach(ask);
+        Map<String, String> unanswered = new TreeMap<>();
+        for (Member member : members) {
+            if (!byNode.containsKey(member.nodeId()) && !addresses.contains(member.grpcAddress())) {
+                ask.accept(member.grpcAddress());
+            }
+            if (!byNode.containsKey(member.nodeId())) {
+                RegistryException failure = failures.get(member.grpcAddress());
+                unanswered.put(
+                        member.nodeId(),
+                        failure == null ? "another node has its address" : String.valueOf(failure.getMessage()));
+            }
+        }
+        if (byNode.isEmpty()) {
+            throw Collections.max(failures.values(), Comparator.comparing(AccessRefusedException.class::isInstance));
+        }
+        return new AccessReport(List.copyOf(byNode.values()), unanswered, within);
+    }
+
+    /** Those that count, the latest first. */
+    public List<MissingRight> missing() {
+        return kinds().stream()
+                .filter(each -> each.age().compareTo(within) <= 0)
+                .toList();
+    }
+
+    /** How many do not count. */
+    public int older() {
+        return kinds().size() - missing().size();
+    }
+
+    /** Calls of one kind are summed up over the nodes. */
+    private List<MissingRight> kinds() {
+        Map<List<String>, MissingRight> kinds = new LinkedHashMap<>();
+        answers.stream()
+                .flatMap(answer -> answer.missing().stream())
+                .sorted(Comparator.comparing(MissingRight::age))
+                .forEach(each -> kinds.merge(
+                        List.of(each.caller(), each.address(), each.call(), each.missing()), each, AccessReport::sum));
+        return List.copyOf(kinds.values());
+    }
+
+    /** The nodes that had more callers than they keep. */
+    public List<String> incomplete() {
+        return answers.stream()
+                .filter(MissingRights::incomplete)
+                .map(answer -> answer.header().nodeId())
+                .toList();
+    }
+
+    /** Whether a closed registry refuses one of the known callers. */
+    public boolean refusesSomebody() {
+        return !missing().stream().allMatch(MissingRight::allowedAsAnonymous);
+    }
+
+    /** Whether all callers are known, and none would be refused. */
+    public boolean isSafeToClose() {
+        return !refusesSomebody() && unanswered.isEmpty() && incomplete().isEmpty();
+    }
+
+    private static MissingRight sum(MissingRight later, MissingRight earlier) {
+        return new MissingRight(
+                later.caller(),
+                later.address(),
+                later.call(),
+                later.missing(),
+                later.allowedAsAnonymous() && earlier.allowedAsAnonymous(),
+                later.calls() + earlier.calls(),
+                later.age());
+    }
+}

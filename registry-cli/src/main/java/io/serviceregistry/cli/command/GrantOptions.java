@@ -1,0 +1,50 @@
+package io.serviceregistry.cli.command;
+
+import io.serviceregistry.client.GrantRequest;
+import io.serviceregistry.client.Rule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** What a grant allows, and for how long. */
+final class GrantOptions {
+    @Option(
+            names = "--allow",
+            required = true,
+            arity = "1..*",
+            paramLabel = "RULE",
+            description = {
+                "VERB[,VERB]:[NAMESPACE/]SERVICE, such as register,discover:payments or 'discover:*/*'.",
+                "Verbs: discover, register, operate. Names may end in *.",
+                "'admin' allows grants and backups; 'none' only status, members and metrics."
+            })
+    private List<String> rules = new ArrayList<>();
+
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION|never",
+            converter = DurationOrWord.RemoveAfter.class,
+            description = "End after so much registry time; default: as before, or never.")
+    private @Nullable DurationOrWord life;
+
+    @Option(names = "--note", paramLabel = "TEXT", description = "For people; default: as before.")
+    private @Nullable String note;
+
+    GrantRequest request(String who, String tokenHash) {
+        if (life != null && Duration.ZERO.equals(life.duration())) {
+            throw new IllegalArgumentException("--for: 0s (expected: a longer time, or never)");
+        }
+        return new GrantRequest(
+                who,
+                rules.stream()
+                        .filter(rule -> !rule.equalsIgnoreCase("none"))
+                        .map(Rule::parse)
+                        .toList(),
+                note,
+                life == null ? null : Objects.requireNonNullElse(life.duration(), Duration.ZERO),
+                tokenHash);
+    }
+}

@@ -1,0 +1,80 @@
+package io.serviceregistry.cli.command;
+
+import io.serviceregistry.cli.output.AccessJson;
+import io.serviceregistry.cli.output.AccessText;
+import io.serviceregistry.client.HistoryEntry;
+import io.serviceregistry.client.HistoryPage;
+import io.serviceregistry.client.HistoryQuery;
+import io.serviceregistry.client.RegistryClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Who changed what. */
+@Command(name = "history", description = "Show who changed the instances of a service, and why; the newest first.")
+final class History implements Callable<Integer> {
+    private static final int PAGE_SIZE = 1_000; // the most that the registry answers with
+
+    private final Session session;
+
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    private String service = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "INSTANCE", description = "Only this instance.")
+    private String instance = "";
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "100",
+            description = "The last N changes; default: ${DEFAULT-VALUE}.")
+    private int limit;
+
+    @Mixin
+    private NamespaceOption namespace = new NamespaceOption();
+
+    @Mixin
+    private ReadConsistency consistency = new ReadConsistency();
+
+    History(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        if (limit <= 0) {
+            throw new IllegalArgumentException("--limit: " + limit + " (expected: > 0)");
+        }
+        try (RegistryClient client = session.connect()) {
+            HistoryPage page = client.listHistory(query(limit, ""));
+            List<HistoryEntry> entries = new ArrayList<>(page.entries());
+            while (page.hasNext() && entries.size() < limit) {
+                page = client.listHistory(query(limit - entries.size(), page.nextPageToken()));
+                entries.addAll(page.entries());
+            }
+            boolean more = page.hasNext();
+            session.answer(AccessJson.history(namespace.value(), service, entries, more), () -> print(entries, more));
+        }
+        return 0;
+    }
+
+    private HistoryQuery query(int wanted, String pageToken) {
+        return new HistoryQuery(
+                namespace.value(), service, instance, Math.min(wanted, PAGE_SIZE), pageToken, consistency.options());
+    }
+
+    private void print(List<HistoryEntry> entries, boolean more) {
+        if (entries.isEmpty()) {
+            session.terminal().answer("No changes are remembered.");
+        } else {
+            session.terminal().answer(AccessText.history(entries));
+        }
+        if (more) {
+            session.terminal().answer("There are older changes: raise --limit.");
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.serviceregistry.cli.command;
+
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.client.Token;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
+
+/** The file that {@code auth.operators} of a node names. */
+final class OperatorsFile {
+    private OperatorsFile() {}
+
+    /** Adds a line in the file's own encoding, and in place: a container may have the file mounted. */
+    static void append(Path file, Token token) {
+        try {
+            byte[] former = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+            Charset charset = charset(former);
+            String gap = former.length == 0 || new String(former, charset).endsWith("\n") ? "" : "\n";
+            Files.writeString(
+                    file,
+                    gap + token.operatorLine() + '\n',
+                    charset,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND,
+                    StandardOpenOption.SYNC);
+        } catch (IOException e) {
+            throw new CliException(ExitCode.FAILED, "NOT_WRITTEN", file + " cannot be written: " + e);
+        }
+    }
+
+    private static Charset charset(byte[] content) {
+        return Stream.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)
+                .filter(charset -> new String(content, charset).startsWith("\uFEFF"))
+                .findFirst()
+                .orElse(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,135 @@
+package io.serviceregistry.cli.command;
+
+import io.serviceregistry.cli.output.AccessJson;
+import io.serviceregistry.cli.output.AccessText;
+import io.serviceregistry.cli.output.WriteJson;
+import io.serviceregistry.client.GrantRequest;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.Token;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Tokens, whose secrets are made here. */
+@Command(name = "token", description = "Make, list and revoke tokens.")
+final class TokenCommand extends CommandGroup {
+    /** Makes an operator's. */
+    @Command(
+            name = "new",
+            description = {
+                "Make an operator's token, and its line for auth.operators. Needs no registry.",
+                "It may do everything through each node that has the line."
+            })
+    static final class New implements Callable<Integer> {
+        private final Session session;
+
+        @Parameters(index = "0", paramLabel = "NAME", description = "The token's name: 1 to 64 of [A-Za-z0-9._-].")
+        private String name = "";
+
+        @Mixin
+        private TokenOutput output = new TokenOutput();
+
+        @Option(names = "--operators", paramLabel = "FILE", description = "Append the line to this file.")
+        private @Nullable Path operators;
+
+        New(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            Token token = Token.generate(name);
+            output.deliver(session, token, () -> {
+                if (operators != null) {
+                    OperatorsFile.append(operators, token);
+                }
+                return WriteJson.empty().put("who", "operator:" + name).put("line", token.operatorLine());
+            });
+            if (!session.isJson()) {
+                session.terminal()
+                        .notice(
+                                operators == null
+                                        ? "Add this line to the file auth.operators of each node:\n"
+                                                + token.operatorLine()
+                                        : "Its line is in " + operators + ", for auth.operators of each node.");
+            }
+            return 0;
+        }
+    }
+
+    /** Makes one with a grant. */
+    @Command(
+            name = "create",
+            description = "Make a token with rights. It is shown once: the registry gets its hash alone.")
+    static final class Create implements Callable<Integer> {
+        private final Session session;
+
+        @Parameters(index = "0", paramLabel = "NAME", description = "The token's name: 1 to 64 of [A-Za-z0-9._-].")
+        private String name = "";
+
+        @Mixin
+        private GrantOptions grant = new GrantOptions();
+
+        @Mixin
+        private TokenOutput output = new TokenOutput();
+
+        Create(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            Token token = Token.generate(name);
+            GrantRequest request = grant.request(token.who(), token.hash());
+            try (RegistryClient client = session.connect()) {
+                output.deliver(session, token, () -> AccessJson.granted(request, client.setGrant(request)));
+            }
+            if (!session.isJson()) {
+                session.terminal().notice(AccessText.granted(request));
+            }
+            return 0;
+        }
+    }
+
+    /** Shows them all. */
+    @Command(
+            name = "list",
+            description = "List the tokens, without secrets. Those of operators are in the nodes' files.")
+    static final class ListAll implements Callable<Integer> {
+        private final Session session;
+
+        @Mixin
+        private ReadConsistency consistency = new ReadConsistency();
+
+        ListAll(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            return GrantCalls.list(session, "token:", consistency.options());
+        }
+    }
+
+    /** Ends one. */
+    @Command(name = "revoke", description = "Make a token void on all nodes.")
+    static final class Revoke implements Callable<Integer> {
+        private final Session session;
+
+        @Parameters(index = "0", paramLabel = "NAME", description = "The token's name: 1 to 64 of [A-Za-z0-9._-].")
+        private String name = "";
+
+        Revoke(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            return GrantCalls.revoke(session, name.startsWith("token:") ? name : "token:" + name);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.serviceregistry.cli.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.client.Token;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Where a new token goes. Standard output has the token alone, for {@code $(...)}. */
+final class TokenOutput {
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = "Write the token into a file that only you may read, and do not print it.")
+    private @Nullable Path file;
+
+    @Option(names = "--force", description = "Replace a file that is there.")
+    private boolean force;
+
+    /** The token is made valid once it is on the disk, and replaces a former file after that: its readers never see a void one. */
+    void deliver(Session session, Token token, Supplier<ObjectNode> makeValid) {
+        Path target = file;
+        if (target == null) {
+            session.answer(
+                    makeValid.get().put("token", token.text()).putNull("file"),
+                    () -> session.terminal().answer(token.text()));
+            return;
+        }
+        try {
+            ObjectNode json = NewFile.at(target, force).write(unfinished -> {
+                Files.writeString(unfinished, token.text() + '\n', StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+                return makeValid.get();
+            });
+            session.answer(
+                    json.putNull("token").put("file", target.toString()),
+                    () -> session.terminal().notice("The token is in " + target + '.'));
+        } catch (IOException e) {
+            throw new CliException(ExitCode.FAILED, "NOT_WRITTEN", target + " cannot be written: " + e);
+        }
+    }
+}

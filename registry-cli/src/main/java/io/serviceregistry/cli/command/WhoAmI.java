@@ -1,0 +1,28 @@
+package io.serviceregistry.cli.command;
+
+import io.serviceregistry.cli.output.AccessJson;
+import io.serviceregistry.cli.output.AccessText;
+import io.serviceregistry.client.Identity;
+import io.serviceregistry.client.RegistryClient;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+
+/** Who the caller is. */
+@Command(name = "whoami", description = "Show who you are to the registry, and what you may do.")
+final class WhoAmI implements Callable<Integer> {
+    private final Session session;
+
+    WhoAmI(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        try (RegistryClient client = session.connect()) {
+            Identity identity = client.whoAmI();
+            session.answer(
+                    AccessJson.identity(identity), () -> session.terminal().answer(AccessText.identity(identity)));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,19 @@
+package io.serviceregistry.cli.command;
+
+import java.time.Duration;
+import picocli.CommandLine.Option;
+
+/** How far the check of rights looks back. */
+final class WithinOption {
+    @Option(
+            names = "--within",
+            paramLabel = "DURATION",
+            defaultValue = "5m",
+            description =
+                    "Calls of this time count; default: ${DEFAULT-VALUE}. Nodes remember a day, since their start.")
+    private Duration within = Duration.ZERO;
+
+    Duration value() {
+        return within;
+    }
+}

@@ -1,0 +1,90 @@
+package io.serviceregistry.cli.output;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.cluster.AccessReport;
+import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.Grant;
+import io.serviceregistry.client.GrantRequest;
+import io.serviceregistry.client.HistoryEntry;
+import io.serviceregistry.client.Identity;
+import io.serviceregistry.client.MissingRight;
+import java.util.List;
+
+/** Rights and the history, as scripts see them. Rules are written as {@code --allow} takes them. */
+public final class AccessJson {
+    private AccessJson() {}
+
+    /** The answer of {@code grant set}. */
+    public static ObjectNode granted(GrantRequest grant, AnswerHeader header) {
+        return putTexts(WriteJson.empty().put("who", grant.who()), "rules", grant.rules())
+                .put("revision", header.revision());
+    }
+
+    /** The answer of {@code grant list} and {@code token list}. */
+    public static ObjectNode grants(AnswerHeader header, List<Grant> grants) {
+        ObjectNode json = WriteJson.empty()
+                .put("revision", header.revision())
+                .put("registry_time_millis", header.registryTimeMillis());
+        ArrayNode list = json.putArray("grants");
+        for (Grant grant : grants) {
+            putTexts(list.addObject().put("who", grant.who()), "rules", grant.rules())
+                    .put("note", grant.note())
+                    .put("expires_at_millis", grant.expiresAtMillis() == 0 ? null : grant.expiresAtMillis());
+        }
+        return json;
+    }
+
+    /** The answer of {@code whoami}. */
+    public static ObjectNode identity(Identity identity) {
+        ObjectNode json = putTexts(WriteJson.empty(), "names", identity.names());
+        return putTexts(json, "rules", identity.rules()).put("access", AccessText.word(identity.mode()));
+    }
+
+    /** The answer of {@code history}. */
+    public static ObjectNode history(String namespace, String service, List<HistoryEntry> entries, boolean more) {
+        ObjectNode json = WriteJson.empty()
+                .put("namespace", namespace)
+                .put("service", service)
+                .put("more", more);
+        ArrayNode list = json.putArray("changes");
+        for (HistoryEntry entry : entries) {
+            list.addObject()
+                    .put("revision", entry.revision())
+                    .put("at", entry.at() == null ? null : entry.at().toString())
+                    .put("instance_id", entry.instanceId())
+                    .put("reason", entry.reason().name())
+                    .put("caller", entry.caller().isEmpty() ? null : entry.caller())
+                    .put("address", entry.address().isEmpty() ? null : entry.address())
+                    .put("detail", entry.detail());
+        }
+        return json;
+    }
+
+    /** The answer of {@code access check}. */
+    public static ObjectNode check(AccessReport report) {
+        ObjectNode json =
+                WriteJson.empty().put("safe_to_close", report.isSafeToClose()).put("older", report.older());
+        ArrayNode missing = json.putArray("missing");
+        for (MissingRight each : report.missing()) {
+            missing.addObject()
+                    .put("caller", each.caller())
+                    .put("address", each.address())
+                    .put("call", each.call())
+                    .put("missing", each.missing())
+                    .put("allowed_as_anonymous", each.allowedAsAnonymous())
+                    .put("calls", each.calls())
+                    .put("age_millis", each.age().toMillis());
+        }
+        ArrayNode unanswered = json.putArray("unanswered");
+        report.unanswered()
+                .forEach((node, why) -> unanswered.addObject().put("node", node).put("error", why));
+        return putTexts(json, "incomplete", report.incomplete());
+    }
+
+    private static ObjectNode putTexts(ObjectNode json, String key, List<?> values) {
+        ArrayNode texts = json.putArray(key);
+        values.forEach(value -> texts.add(value.toString()));
+        return json;
+    }
+}

@@ -1,0 +1,127 @@
+package io.serviceregistry.cli.output;
+
+import io.serviceregistry.cli.cluster.AccessReport;
+import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.cluster.MemberReport;
+import io.serviceregistry.client.AccessMode;
+import io.serviceregistry.client.Grant;
+import io.serviceregistry.client.GrantRequest;
+import io.serviceregistry.client.HistoryEntry;
+import io.serviceregistry.client.Identity;
+import io.serviceregistry.client.MissingRight;
+import io.serviceregistry.client.Rule;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Rights and the history, as people see them. */
+public final class AccessText {
+    private AccessText() {}
+
+    /** {@code open} or {@code closed}. */
+    public static String word(AccessMode mode) {
+        return mode.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The mode of a cluster, or of each node where they differ; empty when none answered. */
+    public static Optional<String> findModes(ClusterReport report) {
+        Map<String, List<String>> nodes = new TreeMap<>();
+        for (MemberReport member : report.members()) {
+            if (member.status() != null) {
+                nodes.computeIfAbsent(word(member.status().accessMode()), unused -> new ArrayList<>())
+                        .add(member.id());
+            }
+        }
+        return nodes.entrySet().stream()
+                .map(mode -> mode.getKey() + (nodes.size() == 1 ? "" : " at " + String.join(", ", mode.getValue())))
+                .reduce((one, other) -> one + "; " + other)
+                .map(modes -> "Access: " + modes + '.');
+    }
+
+    /** What was set. */
+    public static String granted(GrantRequest grant) {
+        Duration life = grant.expiresAfter();
+        return "Granted to " + grant.who() + (life == null || life.isZero() ? "" : " for " + HumanDuration.format(life))
+                + ": " + rules(grant.rules());
+    }
+
+    /** One line for each grant. */
+    public static Table grants(List<Grant> grants, long registryTimeMillis) {
+        Table table = new Table("WHO", "RULES", "ENDS", "NOTE");
+        for (Grant grant : grants) {
+            table.row(
+                    grant.who(),
+                    rules(grant.rules()),
+                    OverrideText.ends(grant.expiresAtMillis(), registryTimeMillis),
+                    InstanceText.orDash(grant.note()));
+        }
+        return table;
+    }
+
+    /** The answer of {@code whoami}. */
+    public static Table identity(Identity identity) {
+        return new Table("WHO", "RULES", "ACCESS")
+                .row(
+                        identity.names().isEmpty() ? "anonymous" : String.join(" ", identity.names()),
+                        rules(identity.rules()),
+                        word(identity.mode()));
+    }
+
+    /** One line for each change. */
+    public static Table history(List<HistoryEntry> entries) {
+        Table table = new Table("WHEN", "REVISION", "INSTANCE", "CHANGE", "BY", "FROM", "DETAIL");
+        for (HistoryEntry entry : entries) {
+            table.row(
+                    entry.at() == null
+                            ? "-"
+                            : entry.at().truncatedTo(ChronoUnit.SECONDS).toString(),
+                    Long.toString(entry.revision()),
+                    entry.instanceId(),
+                    entry.reason().name(),
+                    entry.caller().isEmpty() ? "the registry" : entry.caller(),
+                    InstanceText.orDash(entry.address()),
+                    InstanceText.orDash(entry.detail()));
+        }
+        return table;
+    }
+
+    /** The answer of {@code access check}. */
+    public static List<String> check(AccessReport report, Style style) {
+        List<MissingRight> missing = report.missing();
+        Table table = new Table("CALLER", "ADDRESS", "CALL", "MISSING", "CALLS", "LAST", "WHEN CLOSED");
+        for (MissingRight each : missing) {
+            table.row(
+                    each.caller(),
+                    each.address(),
+                    each.call(),
+                    each.missing(),
+                    Long.toString(each.calls()),
+                    HumanDuration.format(each.age()) + " ago",
+                    each.allowedAsAnonymous() ? "allowed as anonymous" : "refused");
+        }
+        List<String> lines = new ArrayList<>(missing.isEmpty() ? List.of() : table.lines(style));
+        report.unanswered().forEach((node, why) -> lines.add(node + " did not answer: " + Printable.of(why)));
+        report.incomplete().forEach(node -> lines.add(node + " had more such callers than it keeps."));
+        if (report.older() > 0) {
+            lines.add("Not counted: " + report.older() + " older; --within 1d shows them.");
+        }
+        if (report.isSafeToClose()) {
+            lines.add(style.paint(Tone.GOOD, "Nobody would be refused") + ", by the calls of the last "
+                    + HumanDuration.format(report.within()) + '.');
+        } else {
+            lines.add(style.paint(
+                    Tone.BAD, report.refusesSomebody() ? "Somebody would be refused." : "Not all callers are known."));
+        }
+        return lines;
+    }
+
+    private static String rules(List<Rule> rules) {
+        return rules.isEmpty() ? "none" : rules.stream().map(Rule::toString).collect(Collectors.joining(" "));
+    }
+}

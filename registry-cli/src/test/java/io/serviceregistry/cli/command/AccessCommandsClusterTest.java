@@ -1,0 +1,134 @@
+package io.serviceregistry.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.serviceregistry.cli.testkit.RecordingTerminal;
+import io.serviceregistry.cli.time.SystemClock;
+import io.serviceregistry.client.Token;
+import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.node.boot.Node;
+import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.RecordingFaults;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tokens, certificates and grants as an operator makes them, at one real node. */
+@Timeout(180)
+class AccessCommandsClusterTest {
+    private static final String ANA = " --token-file ana.token";
+
+    @TempDir
+    private static Path folder;
+
+    private static Node node;
+    private static String address = "";
+
+    @BeforeAll
+    static void start() throws Exception {
+        run(0, "certs init ~/certs --cluster prod n1=127.0.0.1");
+        Files.writeString(
+                folder.resolve("operators"), "\uFEFF# of Notepad, without an end of line", StandardCharsets.UTF_16LE);
+        run(0, "token new ana --out ~/ana.token --operators ~/operators");
+        List<Integer> ports = FreePorts.find(3);
+        address = "127.0.0.1:" + ports.get(0);
+        String yaml = """
+                cluster:
+                  id: prod
+                  members: [{id: n1, grpc: "%s", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}]
+                node: {id: n1, data-dir: "~/data"}
+                tls: {mode: required, cert: "~/certs/n1/node.pem", key: "~/certs/n1/node.key", ca: "~/certs/ca.pem"}
+                auth: {operators: "~/operators"}
+                """.formatted(address, ports.get(1), ports.get(2));
+        node = Node.start(
+                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaults());
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> run(0, "access close" + ANA));
+    }
+
+    @AfterAll
+    static void stop() {
+        assertThat(node.stop()).isEmpty();
+    }
+
+    @Test
+    void aTokenAllowsItsRulesUntilItIsRevokedAndTheHistoryNamesIt() throws IOException {
+        String pay = " --token-file pay.token";
+        assertThat(run(0, "token create pay --allow register:payments --note team --out ~/pay.token" + ANA))
+                .doesNotContain("reg_");
+        assertThat(Files.getPosixFilePermissions(folder.resolve("pay.token")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(run(1, "token create pay --allow none --out ~/pay.token --force -o json" + ANA))
+                .contains("TOKEN_EXISTS");
+
+        run(0, "register payments --id p1" + pay);
+        assertThat(run(7, "watch payments" + pay)).contains("token:pay", "DISCOVER");
+        assertThat(run(0, "token list" + ANA)).containsPattern("token:pay +register:default/payments +- +team");
+        assertThat(run(0, "history payments p1" + ANA)).containsPattern("p1 +REGISTERED +token:pay");
+
+        run(0, "token revoke pay" + ANA);
+        assertThat(run(7, "cluster status" + pay)).contains("--token-file");
+    }
+
+    @Test
+    void aRenewedCertificateNamesItsCaller() throws IOException {
+        run(2, "certs client ~/certs n1");
+        run(0, "certs client ~/certs orders");
+        String first = Files.readString(folder.resolve("certs/orders/client.pem"));
+        run(0, "certs renew ~/certs");
+        run(0, "grant set spiffe://prod/workload/* --allow discover:*/*" + ANA);
+
+        assertThat(folder.resolve("certs/orders/client.pem")).content().isNotEqualTo(first);
+        assertThat(run(0, "whoami -o json --cert certs/orders/client.pem --key certs/orders/client.key"))
+                .isEqualTo("""
+                {"names":["spiffe://prod/workload/orders"],"rules":["discover:*/*"],"access":"closed"}
+                """);
+    }
+
+    @Test
+    void onlyForceClosesTheRegistryOnSomebody() {
+        run(0, "access open" + ANA);
+        run(0, "discover ledger");
+
+        assertThat(run(1, "access check" + ANA)).containsPattern("anonymous .*DISCOVER on default/ledger .*refused");
+        run(1, "access close" + ANA);
+        run(0, "discover ledger");
+
+        run(0, "access close --force" + ANA);
+        run(7, "discover ledger");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"whoami --token=", "whoami --token-file ", "token revoke ", "token new "})
+    void aTokenInTheWrongPlaceIsNotPrinted(String line) {
+        String token = Token.generate("bob").text();
+        assertThat(run(2, line + token)).doesNotContain(token);
+    }
+
+    /** What a command prints; {@code ~} is the folder. */
+    private static String run(int exitCode, String line) {
+        RecordingTerminal terminal = new RecordingTerminal();
+        Map<String, String> environment = Map.of("REGISTRY_ADDRESSES", address, "REGISTRY_CA", "certs/ca.pem");
+        int ended = RegistryCtl.commandLine(new Surroundings(
+                        environment, null, "registryctl", folder, terminal.terminal(), new SystemClock()))
+                .execute(Stream.of((line + " --timeout 60s").split(" "))
+                        .map(word -> word.replace("~", folder.toString()))
+                        .toArray(String[]::new));
+        String printed = terminal.out() + terminal.err();
+        assertThat(ended).as("%s: %s", line, printed).isEqualTo(exitCode);
+        return printed;
+    }
+}

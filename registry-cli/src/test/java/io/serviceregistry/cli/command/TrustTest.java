@@ -1,0 +1,64 @@
+package io.serviceregistry.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.cli.local.ClusterPlan;
+import io.serviceregistry.cli.local.LocalCluster;
+import io.serviceregistry.cli.local.StateFolder;
+import io.serviceregistry.cli.testkit.ManualClock;
+import io.serviceregistry.cli.testkit.RecordingTerminal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Where the token of a secure local cluster goes. */
+class TrustTest {
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void secureCluster() throws IOException {
+        LocalCluster.findOrCreate(new StateFolder(folder), new ClusterPlan(3, 0).secured(), new ManualClock());
+        Files.writeString(Files.createDirectory(folder.resolve("certs")).resolve("operator.token"), "local");
+    }
+
+    @Test
+    void toTheLocalCluster() {
+        assertThat(usual(Map.of()).tokenFile()).hasContent("local");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "REGISTRY_ADDRESSES,prod:7401",
+        "REGISTRY_ADDRESSES,127.0.0.1:7401",
+        "REGISTRY_CA,system",
+        "REGISTRY_CERT,client.pem",
+        "REGISTRY_TOKEN,mine"
+    })
+    void notToOthersNorBesideAnotherName(String variable, String value) {
+        assertThat(usual(Map.of(variable, value)).tokenFile()).isNull();
+    }
+
+    private Credentials usual(Map<String, String> variables) {
+        Map<String, String> environment = new HashMap<>(variables);
+        environment.put("REGISTRY_HOME_DIR", folder.toString());
+        return new Session(
+                        new GlobalOptions(),
+                        new Surroundings(
+                                environment,
+                                null,
+                                "registryctl",
+                                folder,
+                                new RecordingTerminal().terminal(),
+                                new ManualClock()))
+                .trust()
+                .usual();
+    }
+}
