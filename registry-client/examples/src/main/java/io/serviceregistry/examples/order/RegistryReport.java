@@ -26,7 +26,8 @@ final class RegistryReport {
 
     private String line(WatchState state, ServiceSnapshot known, Optional<Duration> age) {
         String registry = state instanceof WatchState.Connecting away
-                ? "away for " + seconds(Duration.between(away.since(), clock.instant()))
+                ? (state.refusal().isPresent() ? "refusing for " : "away for ")
+                        + seconds(Duration.between(away.since(), clock.instant()))
                 : state instanceof WatchState.Following ? "connected" : "done with";
         String source = known.source() == ServiceSnapshot.Source.CACHE ? "view of an earlier process" : "view";
         return "registry " + registry + ", "

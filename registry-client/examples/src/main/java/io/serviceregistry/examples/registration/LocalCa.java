@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the CA of {@code registryctl cluster up --tls}, so that the examples need no option there. An application is told its CA. */
+/** Finds the CA and the token of {@code registryctl cluster up}, so that the examples need no option there. An application is told its own. */
 final class LocalCa {
     private LocalCa() {}
 
@@ -27,5 +27,14 @@ final class LocalCa {
         } catch (IOException e) {
             return Optional.empty(); // there is no local cluster
         }
+    }
+
+    /** The operator's token, if that cluster is secure and all these addresses are its own. */
+    static Optional<Path> findToken(List<String> addresses) {
+        boolean allLocal =
+                addresses.stream().allMatch(address -> find(List.of(address)).isPresent());
+        return find(addresses)
+                .map(ca -> ca.resolveSibling("operator.token"))
+                .filter(token -> allLocal && Files.exists(token));
     }
 }

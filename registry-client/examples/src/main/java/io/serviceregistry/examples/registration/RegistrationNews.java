@@ -1,5 +1,6 @@
 package io.serviceregistry.examples.registration;
 
+import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.RegistrationListener;
 import io.serviceregistry.client.RegistrationState;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ public final class RegistrationNews implements RegistrationListener {
 
     private final Consumer<String> out;
     private final CompletableFuture<RegistrationState> end = new CompletableFuture<>();
+    private boolean refused;
 
     /** Says it there. */
     public RegistrationNews(Consumer<String> out) {
@@ -22,8 +24,9 @@ public final class RegistrationNews implements RegistrationListener {
     @Override
     public void stateChanged(RegistrationState previous, RegistrationState current) {
         if (current instanceof RegistrationState.Registered registered) {
+            refused = false;
             out.accept(howRegistered(previous) + ", lease " + registered.leaseId());
-        } else if (current instanceof RegistrationState.Unreachable) {
+        } else if (current instanceof RegistrationState.Unreachable && !refused) {
             out.accept("the registry is away; working on");
         } else if (current instanceof RegistrationState.Registering again && again.previousLeaseId() != 0) {
             out.accept("the registry does not know lease " + again.previousLeaseId() + "; registering again");
@@ -43,6 +46,12 @@ public final class RegistrationNews implements RegistrationListener {
         }
         boolean again = previous instanceof RegistrationState.Registering before && before.previousLeaseId() != 0;
         return again ? "registered again" : "registered";
+    }
+
+    @Override
+    public void refused(AccessRefusedException refusal) {
+        refused = true;
+        out.accept("refused, and trying on: " + refusal.getMessage());
     }
 
     @Override

@@ -28,10 +28,28 @@ public final class RegistryOption {
             })
     private String ca = "";
 
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            defaultValue = "${env:REGISTRY_TOKEN_FILE:-}",
+            description = {
+                "Send the token in this file.",
+                "Default: REGISTRY_TOKEN_FILE, REGISTRY_TOKEN, then that of 'registryctl cluster up --secure'."
+            })
+    private String tokenFile = "";
+
     /** A client of these nodes. */
     public RegistryClient connect() {
         RegistryClient.Builder client = RegistryClient.builder().addresses(addresses);
         findTls().ifPresent(client::tls);
+        String token = System.getenv().getOrDefault("REGISTRY_TOKEN", "");
+        if (!tokenFile.isBlank()) {
+            client.tokenFile(Path.of(tokenFile));
+        } else if (!token.isBlank()) {
+            client.token(() -> token);
+        } else if (ca.isBlank()) {
+            LocalCa.findToken(addresses).ifPresent(client::tokenFile); // the local CA lets nobody else get it
+        }
         return client.build();
     }
 
