@@ -1,5 +1,6 @@
 package io.serviceregistry.spring;
 
+import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistrationOptions;
@@ -75,6 +76,11 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
     /** Where it stands; empty for an application without a web server, as in most tests. */
     Optional<RegistrationState> state() {
         return Optional.ofNullable(registration).map(Registration::state);
+    }
+
+    /** Why the registry refuses the application, while it does. */
+    Optional<AccessRefusedException> refusal() {
+        return Optional.ofNullable(registration).flatMap(Registration::refusal);
     }
 
     @EventListener

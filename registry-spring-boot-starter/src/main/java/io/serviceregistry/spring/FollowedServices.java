@@ -110,6 +110,9 @@ final class FollowedServices {
         if (state instanceof WatchState.Rejected rejected) {
             return String.valueOf(rejected.cause().getMessage());
         }
+        if (state.refusal().isPresent()) {
+            return String.valueOf(state.refusal().get().getMessage());
+        }
         return state instanceof WatchState.Connecting connecting && connecting.cause() != null
                 ? "no answer of the registry yet: " + connecting.cause().getMessage()
                 : "no answer of the registry yet";

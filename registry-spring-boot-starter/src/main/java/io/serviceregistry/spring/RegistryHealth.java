@@ -1,10 +1,12 @@
 package io.serviceregistry.spring;
 
+import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ClientStats;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
@@ -28,7 +30,12 @@ record RegistryHealth(RegistryClient client, ObjectProvider<ApplicationRegistrat
         if (state != null) {
             details.put("registration", state.toString());
         }
-        if (state instanceof RegistrationState.Rejected || state instanceof RegistrationState.Fenced) {
+        Optional<AccessRefusedException> refusal =
+                registration.stream().flatMap(each -> each.refusal().stream()).findFirst();
+        refusal.ifPresent(why -> details.put("refusal", String.valueOf(why.getMessage())));
+        if (refusal.isPresent()
+                || state instanceof RegistrationState.Rejected
+                || state instanceof RegistrationState.Fenced) {
             return new Answer("DOWN", details);
         }
         boolean heard = (state == null || state instanceof RegistrationState.Registered) && views.connecting() == 0;

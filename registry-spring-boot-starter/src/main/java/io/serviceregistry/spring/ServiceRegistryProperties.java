@@ -16,6 +16,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled Whether the application uses the registry at all.
  * @param addresses Nodes of the registry, host:port. Any of them will do; others are learned from the cluster.
  * @param ca PEM file with the roots that vouch for the nodes. With it the application speaks TLS to them.
+ * @param cert PEM file with a certificate that names the application to the nodes. Needs ca.
+ * @param key PEM file with its key. The certificate's file by default.
+ * @param token Token of the registry, or a JWT.
+ * @param tokenFile File with the token, instead. A change counts without a restart.
  * @param namespace Namespace that the application is registered in and finds others in.
  * @param registration How the application is registered.
  * @param instance What others learn of this instance.
@@ -29,11 +33,20 @@ record ServiceRegistryProperties(
         List<String> addresses,
 
         @Nullable Path ca,
+        @Nullable Path cert,
+        @Nullable Path key,
+        @Nullable String token,
+        @Nullable Path tokenFile,
 
         @DefaultValue("default") String namespace,
         @DefaultValue Registering registration,
         @DefaultValue Self instance,
         @DefaultValue Finding discovery) {
+    /** Without the token. */
+    @Override
+    public String toString() {
+        return "serviceregistry at " + addresses;
+    }
 
     /**
      * How the application is registered.

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.metrics.RegistryClientMetrics;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -136,6 +138,23 @@ class AutoConfigurationTest {
                         .getFailure()
                         .rootCause()
                         .hasMessageContainingAll("serviceregistry.ca", "is not there"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serviceregistry.token-file", "serviceregistry.cert", "serviceregistry.key"})
+    void credentialsOfNoUseAreNamedWithTheirProperty(String property) {
+        application
+                .withPropertyValues(property + "=/nowhere")
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining(property));
+    }
+
+    @Test
+    void theTokenIsNotPrinted() {
+        application
+                .withPropertyValues("serviceregistry.token=secret")
+                .run(context -> assertThat(
+                                context.getBean(ServiceRegistryProperties.class).toString())
+                        .doesNotContain("secret"));
     }
 
     @Test
