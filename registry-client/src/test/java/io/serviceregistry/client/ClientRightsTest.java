@@ -9,9 +9,11 @@ import io.grpc.StatusRuntimeException;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.SentToken;
 import io.serviceregistry.client.testkit.Wire;
+import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
 import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.WatchRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,6 +134,35 @@ class ClientRightsTest {
             Files.writeString(file, "");
             assertThat(ofFile.discover(PAYMENTS).instances()).isEmpty();
         }
+    }
+
+    @Test
+    void whoMayNotLookIsNotFencedByHisOwnLostRegistration() {
+        node.script(request -> {
+            if (!(request instanceof RegisterRequest)) {
+                return request instanceof GetInstanceRequest ? DENIED : node.obey(request);
+            }
+            return switch (node.received(RegisterRequest.class).size()) {
+                case 1 -> Wire.indeterminate(Status.Code.FAILED_PRECONDITION, "REQUEST_TOO_OLD");
+                case 2 -> Wire.notApplied(Status.Code.ALREADY_EXISTS, "INSTANCE_EXISTS");
+                default -> node.obey(request);
+            };
+        });
+
+        assertThat(keep().awaitRegistered(PATIENCE).leaseId()).isPositive();
+    }
+
+    @Test
+    void withAnotherTokenAWatchOfANamespaceBeginsAnew() {
+        client.watch(WatchQuery.of()).awaitSynced(PATIENCE);
+
+        token = "second";
+        node.stop();
+        node.restart();
+
+        await().untilAsserted(() -> assertThat(node.received(WatchRequest.class))
+                .filteredOn(request -> !request.hasResume())
+                .hasSize(2));
     }
 
     @Test

@@ -4,6 +4,8 @@ import static io.serviceregistry.client.testkit.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Attributes;
+import io.grpc.ServerTransportFilter;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
@@ -124,7 +127,16 @@ class ClientTlsTest {
                 .trustManager(ca.root().getCertificate())
                 .clientAuth(ClientAuth.REQUIRE)
                 .build();
-        ScriptedNode node = opened(new ScriptedNode("n1", settings -> settings.sslContext(tls)));
+        AtomicInteger connections = new AtomicInteger();
+        ServerTransportFilter counting = new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes transport) {
+                connections.incrementAndGet();
+                return transport;
+            }
+        };
+        ScriptedNode node = opened(
+                new ScriptedNode("n1", settings -> settings.sslContext(tls).addTransportFilter(counting)));
         Path own = ownFile("own.pem", new Authority());
         RegistryClient client = opened(builder(node)
                 .tls(ClientTls.trusting(roots).withCertificate(own, own))
@@ -134,6 +146,13 @@ class ClientTlsTest {
         ownFile("own.pem", ca);
 
         assertThat(client.discover(PAYMENTS).instances()).isEmpty();
+
+        int before = connections.get();
+        ownFile("own.pem", ca);
+        await().untilAsserted(() -> {
+            client.discover(PAYMENTS);
+            assertThat(connections).hasValueGreaterThan(before);
+        });
     }
 
     @Test

@@ -130,7 +130,8 @@ public final class ClientRuntime implements AutoCloseable {
                 selector,
                 new Backoff(REGISTRATION_BACKOFF, random),
                 InstantSource.system(),
-                watches::remove);
+                watches::remove,
+                channels::credentialChanges);
         viewEnvironment = new KeptView.Environment(watcher, watchEnvironment, news, InstantSource.system());
         // Nor must a disk that hangs. The thread begins with its first task.
         rootsReader = new DaemonScheduler(config.name() + "-roots");
@@ -142,7 +143,9 @@ public final class ClientRuntime implements AutoCloseable {
     private void keepReloading(TlsContexts tls) {
         rootsReader.schedule(TlsContexts.RELOAD_INTERVAL.toNanos(), () -> {
             keepReloading(tls);
-            tls.reload();
+            if (tls.reload()) {
+                channels.certificateChanged();
+            }
         });
     }
 

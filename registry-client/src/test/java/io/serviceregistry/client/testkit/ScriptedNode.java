@@ -11,6 +11,8 @@ import io.serviceregistry.proto.v1.DeregisterResponse;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.GetInstanceRequest;
+import io.serviceregistry.proto.v1.GetInstanceResponse;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
 import io.serviceregistry.proto.v1.ListMembersRequest;
@@ -239,6 +241,11 @@ public final class ScriptedNode implements AutoCloseable {
 
         @Override
         public void discover(DiscoverRequest request, StreamObserver<DiscoverResponse> answers) {
+            reply(request, answers, true);
+        }
+
+        @Override
+        public void getInstance(GetInstanceRequest request, StreamObserver<GetInstanceResponse> answers) {
             reply(request, answers, true);
         }
 

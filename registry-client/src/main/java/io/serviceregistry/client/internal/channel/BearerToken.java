@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,8 @@ public final class BearerToken {
 
     private final Supplier<String> source;
     private final boolean blocks;
+    private final AtomicLong changes = new AtomicLong();
+    private volatile @Nullable String last;
 
     private BearerToken(Supplier<String> source, boolean blocks) {
         this.source = source;
@@ -48,6 +51,11 @@ public final class BearerToken {
                 .filter(token -> !token.isEmpty() && token.chars().allMatch(c -> c > ' ' && c <= '~'));
     }
 
+    /** Grows before another token than the last is sent. */
+    long changes() {
+        return changes.get();
+    }
+
     /** For the channel to a node. */
     ClientInterceptor to(NodeAddress node) {
         return new ToNode(node.isLoopback());
@@ -66,6 +74,10 @@ public final class BearerToken {
         if (token.isEmpty()) {
             call.fail(Status.UNAUTHENTICATED.withDescription("the token is malformed (expected: one word of ASCII)"));
             return;
+        }
+        if (!token.get().equals(last)) {
+            changes.addAndGet(last == null ? 0 : 1);
+            last = token.get();
         }
         Metadata headers = new Metadata();
         headers.put(AUTHORIZATION, "Bearer " + token.get());

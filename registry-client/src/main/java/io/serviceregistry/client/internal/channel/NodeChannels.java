@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
     private final @Nullable TlsContexts tls;
     private final @Nullable BearerToken token;
     private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
+    private final AtomicLong certificates = new AtomicLong();
     private final LostNames names = new LostNames();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Set<ManagedChannel> others = new HashSet<>(); // guarded by this
@@ -139,6 +141,17 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
     synchronized void release(ManagedChannel channel) {
         others.remove(channel);
         channel.shutdown();
+    }
+
+    /** New calls get new connections, since an open one keeps its certificate beyond its end. What is under way goes on. */
+    public synchronized void certificateChanged() {
+        Stream.concat(channels.values().stream(), others.stream()).forEach(ManagedChannel::enterIdle);
+        certificates.incrementAndGet();
+    }
+
+    /** Grows with each other token or certificate. */
+    public long credentialChanges() {
+        return certificates.get() + (token == null ? 0 : token.changes());
     }
 
     /** Ends all calls and closes all connections, within about a second. */

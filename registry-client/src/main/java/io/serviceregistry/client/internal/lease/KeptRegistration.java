@@ -8,7 +8,6 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InvalidFieldException;
 import io.serviceregistry.client.LeaseReplacedException;
 import io.serviceregistry.client.Outcome;
-import io.serviceregistry.client.PermissionDeniedException;
 import io.serviceregistry.client.RegisterCondition;
 import io.serviceregistry.client.RegistrationCounters;
 import io.serviceregistry.client.RegistrationOptions;
@@ -77,6 +76,8 @@ public final class KeptRegistration implements LeaseHolder {
     private long leaseId; // the last lease granted; 0 before
     private long revision; // at which it was granted
     private boolean held;
+    private boolean
+            blind; // it may not look who holds the instance: that may be its own lost registration, which lapses
 
     public KeptRegistration(InstanceSpec spec, RegistrationOptions options, Environment env) {
         this.env = env;
@@ -250,6 +251,7 @@ public final class KeptRegistration implements LeaseHolder {
         failure = null;
         era.worked();
         held = true;
+        blind = false;
         leaseId = newLeaseId;
         revision = atRevision;
         log.info("Registered {} with lease {} at revision {}", asked.spec.key(), leaseId, revision);
@@ -271,7 +273,8 @@ public final class KeptRegistration implements LeaseHolder {
             refused(refusal);
         }
         asked.maybeApplied |= error.outcome() == Outcome.INDETERMINATE;
-        if (error instanceof LeaseReplacedException || (error instanceof InstanceExistsException && asked.reclaiming)) {
+        boolean taken = error instanceof InstanceExistsException && !blind;
+        if (error instanceof LeaseReplacedException || (taken && asked.reclaiming)) {
             env.calls().answered(asked.id());
             fence();
         } else if (error.reason() == ErrorReason.REQUEST_TOO_OLD) {
@@ -285,7 +288,7 @@ public final class KeptRegistration implements LeaseHolder {
             boolean first = leaseId == 0;
             if (closing) {
                 end(new RegistrationState.Closed());
-            } else if (first && (error instanceof InvalidFieldException || error instanceof InstanceExistsException)) {
+            } else if (first && (error instanceof InvalidFieldException || taken)) {
                 log.warn("Cannot register {}: {}", asked.spec.key(), error.getMessage());
                 desired.fail(error);
                 end(new RegistrationState.Rejected(error));
@@ -303,8 +306,8 @@ public final class KeptRegistration implements LeaseHolder {
                 .setKey(lost.request.getInstance().getKey())
                 .build();
         era.during(env.calls().getInstance(who), answer -> reclaimed(lost, answer.getInstance()), error -> {
-            // Who may register need not be allowed to look: he goes on under the condition that nobody else is there.
-            if (error instanceof InstanceNotFoundException || error instanceof PermissionDeniedException) {
+            blind = error instanceof AccessRefusedException;
+            if (error instanceof InstanceNotFoundException || blind) {
                 reclaimed(lost, null);
             } else {
                 era.retry(() -> reclaim(lost));

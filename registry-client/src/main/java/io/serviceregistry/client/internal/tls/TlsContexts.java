@@ -65,14 +65,20 @@ public final class TlsContexts {
         return rootsMayChange || ownMayChange;
     }
 
-    /** Takes the files as they are now; of broken ones it keeps the former content, and logs that once. Blocks. */
-    public synchronized void reload() {
+    /**
+     * Takes the files as they are now; of broken ones it keeps the former content, and logs that once. Blocks.
+     *
+     * @return whether the client has another certificate now
+     */
+    public synchronized boolean reload() {
+        OwnCertificate before = own;
         if (rootsMayChange) {
             attempt("the former roots stay", () -> use(readRoots(tls), own));
         }
         if (ownMayChange) {
             attempt("the former certificate stays", () -> use(roots, readOwn(tls)));
         }
+        return !Objects.equals(before, own);
     }
 
     private void attempt(String otherwise, Runnable change) {

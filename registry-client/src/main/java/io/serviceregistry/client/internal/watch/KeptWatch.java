@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +77,8 @@ public final class KeptWatch {
     private WatchStreams.@Nullable Stream stream;
     private String node = "";
     private boolean told;
+    private boolean resumed;
+    private long credentialsAtBegin;
     private long heardAtNanos;
     private long movedAtNanos;
 
@@ -88,6 +91,7 @@ public final class KeptWatch {
      * What all watches of a client share.
      *
      * @param onEnd called once for each watch that has ended
+     * @param credentialChanges grows with each other token or certificate
      */
     public record Environment(
             Scheduler scheduler,
@@ -95,7 +99,19 @@ public final class KeptWatch {
             NodeSelector nodes,
             Backoff backoff,
             InstantSource wallClock,
-            Consumer<KeptWatch> onEnd) {}
+            Consumer<KeptWatch> onEnd,
+            LongSupplier credentialChanges) {
+        /** Of a client that is always the same caller. */
+        public Environment(
+                Scheduler scheduler,
+                WatchStreams streams,
+                NodeSelector nodes,
+                Backoff backoff,
+                InstantSource wallClock,
+                Consumer<KeptWatch> onEnd) {
+            this(scheduler, streams, nodes, backoff, wallClock, onEnd, () -> 0);
+        }
+    }
 
     /** A watch that has not begun. */
     public KeptWatch(WatchQuery query, WatchObserver observer, Environment env) {
@@ -195,10 +211,12 @@ public final class KeptWatch {
         watched.begin();
         freshWhenSynced = false;
         WatchRequest request;
-        if (watched.isKnown()) {
+        resumed = watched.isKnown();
+        if (resumed) {
             request = WatchMapper.resume(
                     query, watched.clusterId(), watched.current().revision());
         } else {
+            credentialsAtBegin = env.credentialChanges().getAsLong();
             ReadOptions read = read();
             freshWhenSynced = read.consistency() == ReadOptions.Consistency.LINEARIZABLE;
             request = WatchMapper.begin(query, read);
@@ -248,6 +266,12 @@ public final class KeptWatch {
     }
 
     private void heard(WatchResponse response) {
+        // Only now is it known which token the stream has: that is asked for when it has a connection.
+        if (resumed && !told && dependsOnRights() && env.credentialChanges().getAsLong() != credentialsAtBegin) {
+            watched.forgetPosition();
+            reconnect(null, 0);
+            return;
+        }
         heardAtNanos = loop.nowNanos();
         WatchStep step = watched.take(response);
         current = watched.current();
@@ -271,6 +295,11 @@ public final class KeptWatch {
         if (response.hasBookmark()) {
             freshness(response.getBookmark().getHeader());
         }
+    }
+
+    /** Of a whole namespace each caller sees his part, and no changes lead from one part to another. */
+    private boolean dependsOnRights() {
+        return query.services().isEmpty();
     }
 
     private void following() {
@@ -318,7 +347,9 @@ public final class KeptWatch {
         if (error instanceof AccessRefusedException && state().refusal().isEmpty()) {
             log.warn("The registry refuses the watch of {}; trying on: {}", query.services(), error.getMessage());
         }
-        if (error.reason() == ErrorReason.REVISION_IN_FUTURE) {
+        boolean otherRights =
+                error.reason() == ErrorReason.PERMISSION_CHANGED || error instanceof AccessRefusedException;
+        if (error.reason() == ErrorReason.REVISION_IN_FUTURE || (otherRights && dependsOnRights())) {
             watched.forgetPosition();
         }
         refusals += AS_FRESH_AS_ASKED.contains(error.reason()) ? 1 : 0;

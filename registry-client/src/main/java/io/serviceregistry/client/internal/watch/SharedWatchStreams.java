@@ -3,10 +3,12 @@ package io.serviceregistry.client.internal.watch;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Lets equal watches at one node share one stream, however many views an application has of a service.
@@ -106,7 +108,8 @@ public final class SharedWatchStreams implements WatchStreams {
          * this stream goes on from.
          */
         private void joinedBy(long upTo) {
-            if (!whole) {
+            // Of a whole namespace, streams that began with different tokens may see different services.
+            if (!whole || subject.asked().getServicesCount() == 0) {
                 return;
             }
             for (Shared other : List.copyOf(bySubject.getOrDefault(subject, List.of()))) {
