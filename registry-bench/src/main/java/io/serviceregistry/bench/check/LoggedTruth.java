@@ -50,6 +50,7 @@ final class LoggedTruth implements MergedLog.Visitor {
                 compare(entry.getIndex(), effect.command().getCompareStates().getReportsList());
             }
         }
+        revision = model.revision(); // rights take revisions too
     }
 
     private static WatchEvent event(Change change, long revision) {

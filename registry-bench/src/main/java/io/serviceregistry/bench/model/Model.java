@@ -28,10 +28,12 @@ import java.util.TreeMap;
 public final class Model {
     private static final long MAX_TIME_STEP_MILLIS = 1_000;
     private static final int WIDE_OVERRIDES_LEVEL = 2;
+    private static final int RIGHTS_LEVEL = 4;
 
     private final State state = new State();
     private final Storms storms = new Storms(state);
     private final Requests requests = new Requests(state);
+    private final Grants grants = new Grants(state);
     private final Looks looks = new Looks(state, storms);
 
     /** The registry before the first entry. */
@@ -74,7 +76,7 @@ public final class Model {
         if (stopped.isPresent()) {
             return stopped.get();
         }
-        Step step = new Step(state, storms, looks);
+        Step step = new Step(state, storms, looks, grants);
         Outcome outcome = step.perform(command);
         moveForgottenUntil();
         state.revision += step.changedAnything() ? 1 : 0;
@@ -86,11 +88,21 @@ public final class Model {
     }
 
     private Optional<Effect> gates(LoggedCommand command, Place place) {
-        int required = command.hasSetWideOverride() || command.hasClearWideOverride()
-                ? WIDE_OVERRIDES_LEVEL
-                : State.FIRST_LEVEL;
+        int required = switch (command.getCommandCase()) {
+            case SET_WIDE_OVERRIDE, CLEAR_WIDE_OVERRIDE -> WIDE_OVERRIDES_LEVEL;
+            case SET_GRANT, REVOKE_GRANT, SET_CLOSED -> RIGHTS_LEVEL;
+            default -> State.FIRST_LEVEL;
+        };
         if (required > state.level) {
             return refused(command, place, ErrorReason.ERROR_REASON_FEATURE_LEVEL_TOO_LOW, required);
+        }
+        Optional<ErrorReason> denied = grants.refusal(command);
+        if (denied.isPresent()) {
+            return refused(
+                    command,
+                    place,
+                    denied.get(),
+                    requests.find(command.getRequest()).isPresent() ? 1 : 0);
         }
         if (command.hasRequest()) {
             Optional<RequestRecord> remembered = requests.find(command.getRequest());
@@ -257,6 +269,8 @@ public final class Model {
                         record -> rows.add(record.toBuilder().clearFingerprint().build()));
         rows.addAll(state.replaced.entrySet());
         rows.addAll(state.intents.values());
+        rows.addAll(state.grants.values());
+        rows.add(state.access);
         rows.add(List.of(
                 state.logIndex,
                 state.term,

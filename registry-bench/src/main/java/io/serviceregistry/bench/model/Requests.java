@@ -31,7 +31,11 @@ final class Requests {
     }
 
     private static LoggedCommand plain(LoggedCommand command) {
-        return command.toBuilder().clearRequest().clearNotAfterMillis().build();
+        return command.toBuilder()
+                .clearRequest()
+                .clearCaller()
+                .clearNotAfterMillis()
+                .build();
     }
 
     /** Step 3 of an entry. */

@@ -1,7 +1,9 @@
 package io.serviceregistry.bench.model;
 
+import io.serviceregistry.proto.log.v1.AccessRecord;
 import io.serviceregistry.proto.log.v1.ClientRecord;
 import io.serviceregistry.proto.log.v1.ClusterSettings;
+import io.serviceregistry.proto.log.v1.GrantRecord;
 import io.serviceregistry.proto.log.v1.HoldRecord;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
 import io.serviceregistry.proto.log.v1.LapseRecord;
@@ -53,6 +55,7 @@ final class State {
     long forgottenUntilMillis;
     int level = FIRST_LEVEL;
     ClusterSettings settings = DEFAULTS;
+    AccessRecord access = AccessRecord.getDefaultInstance();
 
     final NavigableMap<ServiceName, NavigableMap<String, InstanceRecord>> services = new TreeMap<>();
     final SortedMap<ServiceName, Long> modified = new TreeMap<>();
@@ -61,11 +64,17 @@ final class State {
     final SortedMap<Scope, Intent> intents = new TreeMap<>();
     final SortedMap<Long, LapseRecord> lapses = new TreeMap<>();
     final SortedMap<ServiceName, HoldRecord> holds = new TreeMap<>();
+    final SortedMap<String, GrantRecord> grants = new TreeMap<>();
     final SortedMap<String, ClientRecord> clients = new TreeMap<>();
     final NavigableMap<RequestKey, RequestRecord> requests = new TreeMap<>();
 
     /** The commands of requests; none of those that a snapshot told of, which has no more than a fingerprint of the node's own. */
     final Map<RequestKey, LoggedCommand> commands = new HashMap<>();
+
+    /** When something ends that lasts so long; 0 is never in both. */
+    long end(long afterMillis) {
+        return afterMillis == 0 ? 0 : nowMillis + afterMillis;
+    }
 
     int instances() {
         return services.values().stream().mapToInt(Map::size).sum();
@@ -156,7 +165,9 @@ final class State {
                 replaced.put(
                         record.getReplacedLease().getLeaseId(),
                         InstanceName.of(record.getReplacedLease().getKey()));
-            case AGREEMENT, END -> {}
+            case ACCESS -> access = record.getAccess();
+            case GRANT -> grants.put(record.getGrant().getWho(), record.getGrant());
+            case AGREEMENT, DEED, END -> {}
             case RECORD_NOT_SET -> throw new IllegalArgumentException("a record of a snapshot without content");
         }
     }

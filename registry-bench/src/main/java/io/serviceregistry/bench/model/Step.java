@@ -34,12 +34,14 @@ final class Step {
     private final State state;
     private final Storms storms;
     private final Looks looks;
+    private final Grants grants;
     private final SortedMap<InstanceName, Touched> touched = new TreeMap<>();
 
-    Step(State state, Storms storms, Looks looks) {
+    Step(State state, Storms storms, Looks looks, Grants grants) {
         this.state = state;
         this.storms = storms;
         this.looks = looks;
+        this.grants = grants;
     }
 
     Outcome perform(LoggedCommand command) {
@@ -70,7 +72,7 @@ final class Step {
                         set.getStatus(),
                         set.getReason(),
                         set.getOwner(),
-                        end(set.getExpiresAfterMillis())));
+                        state.end(set.getExpiresAfterMillis())));
             }
             case SET_WIDE_OVERRIDE -> {
                 var set = command.getSetWideOverride();
@@ -79,7 +81,7 @@ final class Step {
                         set.getStatus(),
                         set.getReason(),
                         set.getOwner(),
-                        end(set.getExpiresAfterMillis())));
+                        state.end(set.getExpiresAfterMillis())));
             }
             case CLEAR_OVERRIDE -> clear(Scope.of(command.getClearOverride().getKey()));
             case CLEAR_WIDE_OVERRIDE ->
@@ -101,6 +103,9 @@ final class Step {
                 }
                 yield Refusals.DONE;
             }
+            case SET_GRANT -> grants.set(command.getSetGrant());
+            case REVOKE_GRANT -> grants.revoke(command.getRevokeGrant().getWho());
+            case SET_CLOSED -> grants.setClosed(command.getSetClosed().getClosed());
             case BARRIER, COMPARE_STATES -> Refusals.DONE;
             case COMMAND_NOT_SET ->
                 throw new IllegalArgumentException("a command that the model does not know: " + command);
@@ -116,7 +121,7 @@ final class Step {
     }
 
     boolean changedAnything() {
-        return !touched.isEmpty();
+        return !touched.isEmpty() || state.access.getRevision() == revisionAfter();
     }
 
     private long revisionAfter() {
@@ -369,10 +374,6 @@ final class Step {
         }
     }
 
-    private long end(long afterMillis) {
-        return afterMillis == 0 ? 0 : state.nowMillis + afterMillis;
-    }
-
     private Outcome set(Intent intent) {
         boolean isNew = !state.intents.containsKey(intent.scope());
         boolean wide = intent.scope().isWide();
@@ -433,6 +434,7 @@ final class Step {
                 .toList();
         ended.forEach(scope -> change(scope, () -> state.intents.remove(scope)));
         storms.due().forEach(this::release);
+        grants.endDue();
     }
 
     /** Those of a service whose lapses are remembered, and who still have their leases. */
