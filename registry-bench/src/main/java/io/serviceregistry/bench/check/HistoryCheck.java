@@ -55,6 +55,12 @@ public final class HistoryCheck {
         } else {
             check.replay(history, MergedLog.of(logs));
         }
+        if (!history.tokenUses().isEmpty()) {
+            Result revocations = new RevocationChecker(history).result();
+            check.counts.putAll(revocations.counts());
+            check.violations.addAll(revocations.violations());
+            check.undecided.addAll(revocations.undecided());
+        }
         return new Result(check.counts, check.violations, check.undecided);
     }
 
@@ -65,8 +71,11 @@ public final class HistoryCheck {
             kinds.computeIfAbsent(op.kind(), kind -> new TreeMap<>()).merge(outcome, 1, Integer::sum);
         }
         counts.put("operations", Integer.toString(history.operations().size()));
-        kinds.forEach((kind, outcomes) -> counts.put(
-                "  " + kind.name().toLowerCase(Locale.ROOT), outcomes.toString().replaceAll("[{}]", "")));
+        kinds.forEach((kind, outcomes) -> counts.put("  " + kind.name().toLowerCase(Locale.ROOT), listed(outcomes)));
+    }
+
+    static String listed(Map<String, Integer> counts) {
+        return counts.toString().replaceAll("[{}]", "");
     }
 
     /** What the search for an order finds by itself. */

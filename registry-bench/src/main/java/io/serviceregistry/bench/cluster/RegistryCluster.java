@@ -1,15 +1,24 @@
 package io.serviceregistry.bench.cluster;
 
+import io.serviceregistry.bench.load.Credentials;
 import io.serviceregistry.client.NewMember;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of registry nodes, each a process of its own on this machine, with everything below one directory. Not
@@ -28,6 +37,11 @@ public final class RegistryCluster implements AutoCloseable {
     private final Site site;
     private final List<Member> members = new ArrayList<>();
     private final Map<String, ServerProcess> processes = new TreeMap<>();
+    private final List<UnaryOperator<String>> sections = new ArrayList<>(); // of the configuration, by node
+    private final Map<String, Integer> httpPorts = new TreeMap<>();
+    private final Token load = new Token("load");
+    private Credentials operator = Credentials.NONE;
+    private @Nullable Certificates certificates;
 
     /** Plans a cluster on 127.0.0.1; otherwise as the other constructor. */
     public RegistryCluster(int nodes, Path directory, NodeJava java, String settings) {
@@ -67,6 +81,78 @@ public final class RegistryCluster implements AutoCloseable {
         List<Integer> ports = FreePorts.find(3);
         members.add(new Member(id, site.host(id), ports.get(0), ports.get(1), ports.get(2)));
         return id;
+    }
+
+    /** Has the nodes that are planned require TLS; before they start. */
+    public RegistryCluster withTls(Duration connectionAge) {
+        Certificates files = new Certificates(directory.resolve("tls"));
+        members.forEach(member -> files.add(clusterId, member.id(), member.host()));
+        sections.add(id -> files.settings(id, connectionAge));
+        operator = new Credentials(Optional.of(files.forClients()), operator.token());
+        certificates = files;
+        return this;
+    }
+
+    /** Has the nodes ask for rights; before they start. {@link #admitLoad} is to follow once they serve. */
+    public RegistryCluster withRights() {
+        Token token = new Token("bench");
+        try {
+            Path file = Files.createDirectories(directory).resolve("operators").toAbsolutePath();
+            Files.writeString(file, "bench " + token.hash() + '\n');
+            sections.add(id -> "auth:\n  mode: closed\n  operators: \"%s\"\n".formatted(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        operator = operator.with(token.text());
+        return this;
+    }
+
+    /** Has the nodes that are planned serve HTTP too; before they start. */
+    public RegistryCluster withHttp() {
+        ids().forEach(id -> httpPorts.put(id, FreePorts.find(1).get(0)));
+        return this;
+    }
+
+    public int httpPort(String id) {
+        return Objects.requireNonNull(httpPorts.get(id), "the node has no HTTP");
+    }
+
+    /** What a node says of itself, once it is ready. */
+    public StatusResponse status(String id) {
+        return Insisting.untilReady(address(id), operator);
+    }
+
+    /** There with TLS. */
+    public Optional<Certificates> certificates() {
+        return Optional.ofNullable(certificates);
+    }
+
+    /** Of a caller who may do everything. */
+    public Credentials operator() {
+        return operator;
+    }
+
+    /** Of the load, which may register and discover. */
+    public Credentials credentials() {
+        return operator.token().isEmpty() ? operator : operator.with(load.text());
+    }
+
+    /** A client of the library that is part of the load. */
+    public RegistryClient.Builder client() {
+        return credentials().client().addresses(addresses());
+    }
+
+    /** Grants the load its rights, if it needs any. */
+    public void admitLoad() {
+        if (!operator.token().isEmpty()) {
+            admit(load);
+        }
+    }
+
+    /** Lets a token register and discover, as soon as the cluster has come to the feature level of grants. */
+    public void admit(Token token) {
+        Insisting.until(
+                addresses().get(0), operator, AccessServiceGrpc.getSetGrantMethod(), token.grant("*"), granted -> true);
     }
 
     /** What a cluster is told of a node that is to be added. */
@@ -171,9 +257,14 @@ public final class RegistryCluster implements AutoCloseable {
     private String config(String id) {
         StringBuilder yaml = new StringBuilder("cluster:\n  id: %s\n  members:\n".formatted(clusterId));
         for (Member member : members) {
-            yaml.append("    - {id: %s, grpc: \"%s:%d\", peer: \"%2$s:%d\", raft: \"%2$s:%d\"}\n"
-                    .formatted(member.id(), member.host(), member.grpcPort(), member.peerPort(), member.raftPort()));
+            String http = httpPorts.containsKey(member.id())
+                    ? ", http: \"%s:%d\"".formatted(member.host(), httpPort(member.id()))
+                    : "";
+            yaml.append("    - {id: %s, grpc: \"%s:%d\", peer: \"%2$s:%d\", raft: \"%2$s:%d\"%s}\n"
+                    .formatted(
+                            member.id(), member.host(), member.grpcPort(), member.peerPort(), member.raftPort(), http));
         }
+        sections.forEach(section -> yaml.append(section.apply(id)));
         return yaml.append("node:\n  id: %s\n  data-dir: \"%s\"\n".formatted(id, directory.resolve(id)))
                 .append(settings)
                 .toString();

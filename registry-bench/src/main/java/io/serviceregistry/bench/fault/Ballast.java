@@ -1,11 +1,11 @@
 package io.serviceregistry.bench.fault;
 
+import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
-import java.util.List;
 import java.util.Map;
 
 /** Large writes that nobody asks about: they make the log grow. */
@@ -16,9 +16,8 @@ final class Ballast {
     private Ballast() {}
 
     /** Writes 2.8 MB, or less when some of it fails. */
-    static void write(List<String> addresses) {
-        try (RegistryClient client =
-                RegistryClient.builder().addresses(addresses).name("ballast").build()) {
+    static void write(RegistryCluster cluster) {
+        try (RegistryClient client = cluster.client().name("ballast").build()) {
             InstanceSpec spec = InstanceSpec.of(InstanceKey.of("ballast", "b"))
                     .withLease(LeasePolicy.withoutTtl())
                     .withMetadata(Map.of("ballast", LARGE));

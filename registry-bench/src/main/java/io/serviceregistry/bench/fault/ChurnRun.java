@@ -48,7 +48,7 @@ public final class ChurnRun {
 
     private Report on(LoadedCluster cluster) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        try (DeadInstances dead = new DeadInstances(cluster.addresses(), timer, new Random(plan.seed()))) {
+        try (DeadInstances dead = new DeadInstances(cluster.cluster(), timer, new Random(plan.seed()))) {
             boolean serves = cluster.load().recorded().awaitProgress();
             var adding = timer.scheduleAtFixedRate(dead::add, 0, DEAD_EVERY_MILLIS, TimeUnit.MILLISECONDS);
             if (serves) {

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.fault;
 
 import io.serviceregistry.bench.check.Violation;
+import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceKey;
@@ -38,8 +39,8 @@ final class DeadInstances implements AutoCloseable {
     private final RandomGenerator random;
     private final List<Dead> all = new ArrayList<>();
 
-    DeadInstances(List<String> addresses, ScheduledExecutorService timer, RandomGenerator random) {
-        this.client = RegistryClient.builder().addresses(addresses).name("dead").build();
+    DeadInstances(RegistryCluster cluster, ScheduledExecutorService timer, RandomGenerator random) {
+        this.client = cluster.client().name("dead").build();
         this.timer = timer;
         this.random = random;
     }

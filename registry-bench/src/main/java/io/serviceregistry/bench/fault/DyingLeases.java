@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.fault;
 
+import io.serviceregistry.bench.load.Credentials;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.Population;
 import io.serviceregistry.bench.load.RegistryTarget;
@@ -34,7 +35,8 @@ final class DyingLeases {
     /** Registers so many. */
     DyingLeases(int count, Duration ttl, List<String> addresses, long seed) {
         this.ttl = ttl;
-        try (RegistryTarget target = new RegistryTarget(addresses, CONNECTIONS_PER_NODE, ttl, REMOVE_AFTER, seed)) {
+        try (RegistryTarget target =
+                new RegistryTarget(addresses, Credentials.NONE, CONNECTIONS_PER_NODE, ttl, REMOVE_AFTER, seed)) {
             leases = Population.register(target, names, count);
         }
     }

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
  * @param late leases renewed late but in time
  * @param pace how many times the usual rate writers and readers of keys go at, 1 to 20
  * @param stopAtFirst end with the first violation rather than go on
+ * @param secure TLS and rights, with certificates renewed and tokens revoked all the while; of runs on a {@link Stage}
  * @param java the nodes
  * @param settings more sections of the nodes' configuration, as YAML; may be empty
  * @param directory an empty or new directory for configurations, logs and data
@@ -30,6 +31,7 @@ public record FaultPlan(
         int late,
         int pace,
         boolean stopAtFirst,
+        boolean secure,
         NodeJava java,
         String settings,
         Path directory) {
@@ -53,7 +55,7 @@ public record FaultPlan(
 
     /** A moderate load on three nodes, and no faults. */
     public static FaultPlan of(long seed, NodeJava java, Path directory) {
-        return new FaultPlan(seed, 3, 0, 0, 0, 200, 90, 1, false, java, "", directory);
+        return new FaultPlan(seed, 3, 0, 0, 0, 200, 90, 1, false, false, java, "", directory);
     }
 
     /** The nodes of the cluster: n1 and on. */
@@ -73,6 +75,7 @@ public record FaultPlan(
                 late,
                 pace,
                 stopAtFirst,
+                secure,
                 java,
                 settings,
                 directory);
@@ -80,25 +83,80 @@ public record FaultPlan(
 
     /** The same, ending with the first violation. */
     public FaultPlan stoppingAtFirst() {
-        return new FaultPlan(seed, nodes, kills, pauses, isolations, kept, late, pace, true, java, settings, directory);
+        return new FaultPlan(
+                seed, nodes, kills, pauses, isolations, kept, late, pace, true, secure, java, settings, directory);
+    }
+
+    /** The same with or without TLS and rights. */
+    public FaultPlan withSecure(boolean newSecure) {
+        return new FaultPlan(
+                seed,
+                nodes,
+                kills,
+                pauses,
+                isolations,
+                kept,
+                late,
+                pace,
+                stopAtFirst,
+                newSecure,
+                java,
+                settings,
+                directory);
     }
 
     /** The same on so many nodes. */
     public FaultPlan withNodes(int newNodes) {
         return new FaultPlan(
-                seed, newNodes, kills, pauses, isolations, kept, late, pace, stopAtFirst, java, settings, directory);
+                seed,
+                newNodes,
+                kills,
+                pauses,
+                isolations,
+                kept,
+                late,
+                pace,
+                stopAtFirst,
+                secure,
+                java,
+                settings,
+                directory);
     }
 
     /** The same with so many leases that are renewed late. */
     public FaultPlan withLate(int newLate) {
         return new FaultPlan(
-                seed, nodes, kills, pauses, isolations, kept, newLate, pace, stopAtFirst, java, settings, directory);
+                seed,
+                nodes,
+                kills,
+                pauses,
+                isolations,
+                kept,
+                newLate,
+                pace,
+                stopAtFirst,
+                secure,
+                java,
+                settings,
+                directory);
     }
 
     /** The same with so many times the usual load on keys. */
     public FaultPlan withPace(int newPace) {
         return new FaultPlan(
-                seed, nodes, kills, pauses, isolations, kept, late, newPace, stopAtFirst, java, settings, directory);
+                seed,
+                nodes,
+                kills,
+                pauses,
+                isolations,
+                kept,
+                late,
+                newPace,
+                stopAtFirst,
+                secure,
+                java,
+                settings,
+                directory);
     }
 
     /** The same in a directory below. */
@@ -113,6 +171,7 @@ public record FaultPlan(
                 late,
                 pace,
                 stopAtFirst,
+                secure,
                 java,
                 settings,
                 directory.resolve(name));
@@ -121,6 +180,18 @@ public record FaultPlan(
     /** The same with more sections of configuration. */
     public FaultPlan withSettings(String newSettings) {
         return new FaultPlan(
-                seed, nodes, kills, pauses, isolations, kept, late, pace, stopAtFirst, java, newSettings, directory);
+                seed,
+                nodes,
+                kills,
+                pauses,
+                isolations,
+                kept,
+                late,
+                pace,
+                stopAtFirst,
+                secure,
+                java,
+                newSettings,
+                directory);
     }
 }

@@ -7,13 +7,17 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** {@code registry-bench faults}: one run, a verdict, and how to run it again. */
 @Command(
@@ -31,6 +35,8 @@ import picocli.CommandLine.Option;
             "2:wrong usage"
         })
 public final class FaultsCommand implements Callable<Integer> {
+    private static final String SECURED = "leader, outage, churn, power and storm";
+
     /** What a run does. */
     enum Name {
         LEADER((command, plan, progress) -> FaultRun.run(plan, Scenario.leader(plan), progress)),
@@ -125,6 +131,12 @@ public final class FaultsCommand implements Callable<Integer> {
                     "How many times the usual rate writers and readers of keys go at, 1 to 20. Default: ${DEFAULT-VALUE}")
     private int pace;
 
+    @Option(
+            names = "--secure",
+            description = "TLS and rights, while certificates are renewed, the root changes and tokens are revoked. Of "
+                    + SECURED + '.')
+    private boolean secure;
+
     @Option(names = "--short", description = "The short form of members: one rolling restart, 8 s of moved leadership.")
     private boolean shortForm;
 
@@ -134,8 +146,16 @@ public final class FaultsCommand implements Callable<Integer> {
     @Option(names = "--keep", description = "Keep logs and data of a clean run too.")
     private boolean keep;
 
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
     @Override
     public Integer call() throws IOException {
+        if (secure
+                && !EnumSet.of(Name.LEADER, Name.OUTAGE, Name.CHURN, Name.POWER, Name.STORM)
+                        .contains(scenario)) {
+            throw new ParameterException(spec.commandLine(), "--secure goes with the scenarios " + SECURED + " alone");
+        }
         PrintStream out = System.out;
         long theSeed = seed == null ? new Random().nextInt(1_000_000) : seed;
         Path theDirectory = directory == null ? Files.createTempDirectory("registry-faults-") : directory;
@@ -145,6 +165,7 @@ public final class FaultsCommand implements Callable<Integer> {
         FaultPlan plan = FaultPlan.of(theSeed, nodeJava, theDirectory)
                 .withNodes(nodes)
                 .withPace(pace)
+                .withSecure(secure)
                 .withFaults(kills(), pauses, isolations);
         String again = again(theSeed);
         out.println("seed " + theSeed);
@@ -195,6 +216,6 @@ public final class FaultsCommand implements Callable<Integer> {
             more += " --rate %d --leases %d%s".formatted(rate, leases, shortForm ? " --short" : "");
         }
         return System.getProperty("registry-bench.program", "registry-bench") + " faults --seed " + theSeed + more
-                + " --nodes " + nodes + (pace == 1 ? "" : " --pace " + pace);
+                + " --nodes " + nodes + (pace == 1 ? "" : " --pace " + pace) + (secure ? " --secure" : "");
     }
 }

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.fault;
 
 import io.serviceregistry.bench.check.Violation;
+import io.serviceregistry.bench.cluster.Certificates;
 import io.serviceregistry.proto.v1.Instance;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +28,12 @@ final class FinalExamination {
     }
 
     private void run() {
+        // However short the run: the old root goes, and connections are made without it.
+        cluster.cluster().certificates().ifPresent(files -> {
+            if (!Waiting.until(() -> files.renewals() > Certificates.STEPS + 1)) {
+                throw new IllegalStateException("the certificates are not renewed");
+            }
+        });
         if (!isWhole("after the last fault")) {
             return;
         }

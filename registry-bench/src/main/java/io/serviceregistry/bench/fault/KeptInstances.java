@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.fault;
 
 import io.serviceregistry.bench.check.Violation;
+import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceFilter;
@@ -31,7 +32,7 @@ import java.util.stream.IntStream;
  * Instances that clients with nothing set but their addresses keep registered, as applications do, each client those of a service. They
  * never stop trying, so none of the leases may ever lapse, whatever happens to the servers.
  */
-final class KeptInstances implements AutoCloseable {
+public final class KeptInstances implements AutoCloseable {
     private static final Duration REMOVE_AFTER = Duration.ofSeconds(60);
     private static final int AT_ONCE = 25;
     private static final Set<ChangeReason> END =
@@ -48,13 +49,10 @@ final class KeptInstances implements AutoCloseable {
     private final ConcurrentLinkedQueue<Violation> ends = new ConcurrentLinkedQueue<>();
 
     /** @param name what the services are called, with a number */
-    KeptInstances(String name, int services, List<String> addresses) {
+    public KeptInstances(String name, int services, RegistryCluster cluster) {
         this.name = name;
         for (int i = 0; i < services; i++) {
-            clients.add(RegistryClient.builder()
-                    .name(service(i))
-                    .addresses(addresses)
-                    .build());
+            clients.add(cluster.client().name(service(i)).build());
         }
     }
 
@@ -71,7 +69,7 @@ final class KeptInstances implements AutoCloseable {
      *
      * @param ttls which they have in turn
      */
-    void register(int count, List<Duration> ttls) {
+    public void register(int count, List<Duration> ttls) {
         for (int i = 0; i < count; i++) {
             int client = i % clients.size();
             LeasePolicy lease = LeasePolicy.ofTtl(ttls.get(i % ttls.size())).withRemoveAfter(REMOVE_AFTER);
@@ -145,6 +143,15 @@ final class KeptInstances implements AutoCloseable {
     long renewals() {
         return registrations.stream()
                 .mapToLong(kept -> kept.counters().renewals())
+                .sum();
+    }
+
+    /** How often holders have found their lease lapsed or gone so far, or have given up. */
+    public long losses() {
+        return registrations.stream()
+                .mapToLong(kept -> kept.counters().recoveries()
+                        + kept.counters().reRegistrations()
+                        + (kept.state().isFinal() ? 1 : 0))
                 .sum();
     }
 

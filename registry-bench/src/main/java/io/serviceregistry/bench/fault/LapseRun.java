@@ -97,7 +97,7 @@ public final class LapseRun {
         progress.accept(name + ": starting " + plan.nodes() + " nodes");
         cluster.start();
         List<String> addresses = cluster.addresses();
-        try (KeptInstances living = new KeptInstances("living", 10, addresses);
+        try (KeptInstances living = new KeptInstances("living", 10, cluster.cluster());
                 RegistryClient client =
                         RegistryClient.builder().addresses(addresses).build();
                 RenewalProbe probe = new RenewalProbe(cluster.calls(), client)) {

@@ -41,14 +41,14 @@ final class Load implements AutoCloseable {
     Load(FaultPlan plan, RegistryCluster cluster, Set<String> sick) {
         this.plan = plan;
         this.cluster = cluster;
-        this.kept = new KeptInstances("kept", 1, cluster.addresses());
+        this.kept = new KeptInstances("kept", 1, cluster);
         SplittableRandom seeds = new SplittableRandom(plan.seed());
         this.late = new LateHolders(connect(), sick, holdTimer, seeds.split());
-        this.recorded = new RecordedLoad(plan, cluster.ids(), this::connect, sick, seeds);
+        this.recorded = new RecordedLoad(plan, cluster, this::connect, sick, seeds);
     }
 
     private NodeCalls connect(String node) {
-        NodeCalls calls = new NodeCalls(node, cluster.address(node), answers);
+        NodeCalls calls = new NodeCalls(node, cluster.address(node), cluster.credentials(), answers);
         connections.add(calls);
         return calls;
     }

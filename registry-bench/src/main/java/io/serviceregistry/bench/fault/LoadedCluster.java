@@ -5,6 +5,7 @@ import io.serviceregistry.bench.cluster.MovableClocks;
 import io.serviceregistry.bench.cluster.NetworkNamespaces;
 import io.serviceregistry.bench.cluster.PowerDisks;
 import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.load.BackgroundThreads;
 import io.serviceregistry.bench.storm.Ground;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -14,10 +15,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A cluster of processes under load, as faults see it. */
 final class LoadedCluster extends WatchedCluster implements Ground {
+    /** Of certificates. */
+    private static final Duration RENEWAL = Duration.ofSeconds(10);
+
+    /** Below the life of a root. Calls get a sixth of it to end, which must outlast the 2 s that late holders wait. */
+    private static final Duration CONNECTION_AGE = Duration.ofSeconds(15);
+
+    private final ScheduledExecutorService renewer =
+            Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("certificates"));
     private final FaultPlan plan;
     private final Surroundings surroundings;
     private final Set<String> sick = ConcurrentHashMap.newKeySet();
@@ -27,12 +39,16 @@ final class LoadedCluster extends WatchedCluster implements Ground {
 
     /** @param surroundings where the nodes run, and what ends with them */
     LoadedCluster(FaultPlan plan, Surroundings surroundings) {
-        super(
-                new RegistryCluster(plan.nodes(), plan.directory(), plan.java(), plan.settings(), surroundings.site()),
-                NOW_AND_THEN);
+        super(planned(plan, surroundings), NOW_AND_THEN);
         this.plan = plan;
         this.surroundings = surroundings;
         this.load = new Load(plan, cluster(), sick);
+    }
+
+    private static RegistryCluster planned(FaultPlan plan, Surroundings surroundings) {
+        RegistryCluster cluster =
+                new RegistryCluster(plan.nodes(), plan.directory(), plan.java(), plan.settings(), surroundings.site());
+        return plan.secure() ? cluster.withTls(CONNECTION_AGE).withRights() : cluster;
     }
 
     /**
@@ -42,6 +58,10 @@ final class LoadedCluster extends WatchedCluster implements Ground {
      */
     void start(Consumer<String> progress) {
         start();
+        cluster().certificates().ifPresent(files -> {
+            var unused = renewer.scheduleWithFixedDelay(
+                    files::renew, RENEWAL.toSeconds(), RENEWAL.toSeconds(), TimeUnit.SECONDS);
+        });
         load.start(calls().get(0), progress);
     }
 
@@ -78,7 +98,7 @@ final class LoadedCluster extends WatchedCluster implements Ground {
 
     @Override
     public void growLog() {
-        Ballast.write(addresses());
+        Ballast.write(cluster());
     }
 
     @Override
@@ -168,6 +188,7 @@ final class LoadedCluster extends WatchedCluster implements Ground {
     @Override
     public void close() {
         if (closes()) {
+            renewer.shutdownNow();
             load.stop();
             super.close();
             load.close();

@@ -86,7 +86,7 @@ public final class MembersRun {
         this.random = new Random(plan.seed());
         this.cluster =
                 new ChangingCluster(new RegistryCluster(plan.nodes(), plan.directory(), plan.java(), plan.settings()));
-        this.leases = new KeptInstances("leases", 10, cluster.addresses());
+        this.leases = new KeptInstances("leases", 10, cluster.cluster());
         this.load = new DefaultClientLoad(cluster.addresses(), size.rate(), plan.seed());
     }
 

@@ -3,7 +3,9 @@ package io.serviceregistry.bench.fault;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -12,6 +14,7 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.bench.load.Channels;
+import io.serviceregistry.bench.load.Credentials;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -36,11 +39,23 @@ final class NodeCalls implements AutoCloseable {
 
     private final String node;
     private final ManagedChannel channel;
+    private final Channel withToken;
 
     /** Calls to a node; their answers are handled on {@code executor}. */
-    NodeCalls(String node, String address, Executor executor) {
+    NodeCalls(String node, String address, Credentials credentials, Executor executor) {
+        this(node, Channels.to(address, credentials.with("")).executor(executor).build(), credentials.token());
+    }
+
+    private NodeCalls(String node, ManagedChannel channel, String token) {
         this.node = node;
-        this.channel = Channels.to(address).executor(executor).build();
+        this.channel = channel;
+        this.withToken = ClientInterceptors.intercept(
+                channel, Credentials.NONE.with(token).bearer());
+    }
+
+    /** Calls with another token, over the same connection. */
+    NodeCalls with(String token) {
+        return new NodeCalls(node, channel, token);
     }
 
     /** The node's id. */
@@ -74,7 +89,7 @@ final class NodeCalls implements AutoCloseable {
         if (channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff(); // the load is paced already: a node that is back is asked again at once
         }
-        return channel.newCall(method, options);
+        return withToken.newCall(method, options);
     }
 
     /** The instances of services as the node holds them, lapsed ones included. */

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
@@ -49,6 +50,7 @@ final class RecordedLoad implements AutoCloseable {
     private final Path file;
     private final int pace;
     private final Recorder history;
+    private final Optional<RevokedTokens> tokens;
     private final List<MixedClient> clients = new ArrayList<>();
     private final Map<String, Readers> readers = new LinkedHashMap<>();
     private final List<Watcher> watchers = new ArrayList<>();
@@ -66,7 +68,7 @@ final class RecordedLoad implements AutoCloseable {
      */
     RecordedLoad(
             FaultPlan plan,
-            List<String> nodes,
+            RegistryCluster cluster,
             Function<String, NodeCalls> connect,
             Set<String> sick,
             SplittableRandom seeds) {
@@ -74,7 +76,11 @@ final class RecordedLoad implements AutoCloseable {
         file = directory.resolve("clients" + CheckCommand.HISTORY);
         pace = plan.pace();
         history = new Recorder(file, sick);
+        List<String> nodes = cluster.ids();
         List<NodeCalls> all = nodes.stream().map(connect).toList();
+        tokens = plan.secure()
+                ? Optional.of(new RevokedTokens(all, cluster.operator().token(), history, seeds.split()))
+                : Optional.empty();
         List<BusyServices> services = new ArrayList<>(List.of(new BusyServices("mixed", 3)));
         for (int i = 0; i < CLIENTS; i++) {
             add(all, services.get(0), THINK, seeds);
@@ -109,6 +115,7 @@ final class RecordedLoad implements AutoCloseable {
     /** Begins. */
     void start() {
         clients.forEach(threads::execute);
+        tokens.ifPresent(threads::execute);
         watchers.forEach(Watcher::open);
         var unused = readTimer.scheduleAtFixedRate(
                 () -> readers.values().forEach(Readers::read),
@@ -166,6 +173,7 @@ final class RecordedLoad implements AutoCloseable {
 
     private void stopAsking() {
         clients.forEach(MixedClient::stop);
+        tokens.ifPresent(RevokedTokens::stop);
         threads.shutdown();
         readTimer.shutdown();
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.serviceregistry.bench.history.HistoryWriter;
 import io.serviceregistry.bench.history.proto.Operation;
 import io.serviceregistry.bench.history.proto.Outcome;
+import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.WatchPiece;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes down what clients do and hear, for the judges of a run, and knows how far the clients have come. Thread-safe.
@@ -95,6 +97,11 @@ final class Recorder implements Closeable {
     void ended(Operation.Builder operation) {
         history.add(operation.setReturnNanos(nanos()));
         count(operation);
+    }
+
+    /** Something that was done with a token has ended; without a failure it has succeeded. */
+    void used(TokenUse.Builder use, @Nullable Throwable failure) {
+        history.add(use.setReturnNanos(nanos()).setReason(failure == null ? "" : NodeCalls.reasonOf(failure)));
     }
 
     private synchronized void count(Operation.Builder operation) {

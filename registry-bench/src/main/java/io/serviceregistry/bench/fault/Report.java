@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.fault;
 
 import io.serviceregistry.bench.check.Violation;
+import io.serviceregistry.bench.cluster.Certificates;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,11 @@ public record Report(List<Violation> violations, List<String> skipped, Map<Strin
     static Map<String, String> withLoad(Map<String, String> faults, LoadedCluster cluster) {
         Map<String, String> counts = new LinkedHashMap<>(faults);
         counts.put("terms with a leader", Integer.toString(cluster.watch().termsLed()));
+        cluster.cluster()
+                .certificates()
+                .map(Certificates::renewals)
+                .ifPresent(renewals -> counts.put(
+                        "renewals of certificates, new roots", renewals + ", " + renewals / Certificates.STEPS));
         counts.putAll(cluster.load().recorded().history().counts());
         counts.put(
                 "leases kept by the client library",

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.fault;
 
 import io.serviceregistry.bench.check.WatchStep;
+import io.serviceregistry.bench.load.Credentials;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceFilter;
 import io.serviceregistry.proto.v1.InstanceKey;
@@ -24,7 +25,7 @@ final class SourceWatch implements AutoCloseable {
 
     /** Watches the node at an address. */
     SourceWatch(String address, Random random) {
-        node = new NodeCalls("source", address, timer);
+        node = new NodeCalls("source", address, Credentials.NONE, timer);
         WatchRequest everything = WatchRequest.newBuilder()
                 .setFilter(InstanceFilter.INSTANCE_FILTER_ALL)
                 .build();

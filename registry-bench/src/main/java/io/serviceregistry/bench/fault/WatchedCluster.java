@@ -63,6 +63,7 @@ class WatchedCluster implements AutoCloseable {
         cluster.ids().forEach(this::restart);
         var unused = timer.scheduleAtFixedRate(() -> watch.look(), 0, look.toMillis(), TimeUnit.MILLISECONDS);
         awaitWhole("at the start");
+        cluster.admitLoad();
     }
 
     /** Starts a node that does not run. */
@@ -102,7 +103,7 @@ class WatchedCluster implements AutoCloseable {
 
     /** Calls to a node that no load uses. */
     final NodeCalls calls(String node) {
-        return calls.computeIfAbsent(node, id -> new NodeCalls(id, cluster.address(id), timer));
+        return calls.computeIfAbsent(node, id -> new NodeCalls(id, cluster.address(id), cluster.operator(), timer));
     }
 
     /** Calls to each node. */

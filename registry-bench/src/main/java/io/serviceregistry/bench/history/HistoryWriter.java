@@ -3,6 +3,7 @@ package io.serviceregistry.bench.history;
 import io.serviceregistry.bench.history.proto.HistoryHeader;
 import io.serviceregistry.bench.history.proto.HistoryRecord;
 import io.serviceregistry.bench.history.proto.Operation;
+import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.WatchPiece;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -52,6 +53,11 @@ public final class HistoryWriter implements Closeable {
     /** Records a piece of a watch. */
     public void add(WatchPiece.Builder piece) {
         write(HistoryRecord.newBuilder().setWatch(piece));
+    }
+
+    /** Records what was done with a token. */
+    public void add(TokenUse.Builder use) {
+        write(HistoryRecord.newBuilder().setTokenUse(use));
     }
 
     private void write(HistoryRecord.Builder record) {

@@ -3,6 +3,7 @@ package io.serviceregistry.bench.history;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.serviceregistry.bench.history.proto.HistoryHeader;
 import io.serviceregistry.bench.history.proto.HistoryRecord;
+import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.WatchPiece;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -23,7 +24,11 @@ import java.util.TreeMap;
  * @param cutOff true when the file ends within a record
  */
 public record StoredHistory(
-        HistoryHeader header, List<Op> operations, SortedMap<Integer, List<WatchPiece>> watches, boolean cutOff) {
+        HistoryHeader header,
+        List<Op> operations,
+        SortedMap<Integer, List<WatchPiece>> watches,
+        List<TokenUse> tokenUses,
+        boolean cutOff) {
     /**
      * Reads a file.
      *
@@ -37,6 +42,7 @@ public record StoredHistory(
             }
             List<Op> operations = new ArrayList<>();
             SortedMap<Integer, List<WatchPiece>> watches = new TreeMap<>();
+            List<TokenUse> tokenUses = new ArrayList<>();
             boolean cutOff = false;
             while (true) {
                 HistoryRecord record;
@@ -51,20 +57,26 @@ public record StoredHistory(
                 }
                 if (record.hasOperation()) {
                     operations.add(Op.of(record.getOperation()));
+                } else if (record.hasTokenUse()) {
+                    tokenUses.add(record.getTokenUse());
                 } else if (record.hasWatch()) {
                     watches.computeIfAbsent(record.getWatch().getWatch(), watch -> new ArrayList<>())
                             .add(record.getWatch());
                 }
             }
-            return of(first.getHeader(), operations, watches, cutOff);
+            return of(first.getHeader(), operations, watches, tokenUses, cutOff);
         }
     }
 
     /** A history put together from its parts, in any order. */
     public static StoredHistory of(
-            HistoryHeader header, List<Op> operations, SortedMap<Integer, List<WatchPiece>> watches, boolean cutOff) {
+            HistoryHeader header,
+            List<Op> operations,
+            SortedMap<Integer, List<WatchPiece>> watches,
+            List<TokenUse> tokenUses,
+            boolean cutOff) {
         List<Op> byCall = new ArrayList<>(operations);
         byCall.sort(Comparator.comparingLong(Op::callNanos));
-        return new StoredHistory(header, List.copyOf(byCall), watches, cutOff);
+        return new StoredHistory(header, List.copyOf(byCall), watches, List.copyOf(tokenUses), cutOff);
     }
 }

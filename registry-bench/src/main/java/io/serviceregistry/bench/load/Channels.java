@@ -18,9 +18,14 @@ public final class Channels implements AutoCloseable {
 
     /** Connections to addresses, {@code host:port}; made when first used. */
     public Channels(List<String> addresses, int perNode) {
+        this(addresses, Credentials.NONE, perNode);
+    }
+
+    /** The same with credentials. */
+    public Channels(List<String> addresses, Credentials credentials, int perNode) {
         for (int i = 0; i < perNode; i++) {
             for (String address : addresses) {
-                channels.add(to(address).directExecutor().build());
+                channels.add(to(address, credentials).directExecutor().build());
             }
         }
     }
@@ -29,10 +34,16 @@ public final class Channels implements AutoCloseable {
      * One connection to an address, for those who choose where its answers are taken. All connections of this program are
      * made here, so that they are alike.
      */
-    public static ManagedChannelBuilder<?> to(String address) {
-        return NettyChannelBuilder.forTarget(address) // without a scheme, which would want an IPv6 address encoded
-                .usePlaintext()
+    public static ManagedChannelBuilder<?> to(String address, Credentials credentials) {
+        // Without a scheme, which would want an IPv6 address encoded.
+        return NettyChannelBuilder.forTarget(address, credentials.transport())
+                .intercept(credentials.bearer())
                 .maxInboundMessageSize(MAX_ANSWER_BYTES);
+    }
+
+    /** The same in plaintext, and without a token. */
+    public static ManagedChannelBuilder<?> to(String address) {
+        return to(address, Credentials.NONE);
     }
 
     /** The connection of a caller or stream: neighbours have different nodes. */

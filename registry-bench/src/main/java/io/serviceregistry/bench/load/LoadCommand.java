@@ -1,13 +1,20 @@
 package io.serviceregistry.bench.load;
 
 import io.serviceregistry.bench.load.Target.Freshness;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code registry-bench load}: one workload against a running cluster. */
@@ -23,6 +30,8 @@ import picocli.CommandLine.Spec;
                     + "due at that rate, and latency counts from when a call was due."
         })
 public final class LoadCommand implements Callable<Integer> {
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d+){3}|\\[::1]):\\d+");
+
     @Option(
             names = "--address",
             required = true,
@@ -30,6 +39,15 @@ public final class LoadCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             description = "A node's address for clients; several, to spread the load.")
     private List<String> addresses = List.of();
+
+    @Option(names = "--ca", paramLabel = "FILE", description = "Speak TLS, and trust the roots of this PEM file.")
+    private @Nullable Path ca;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "A token that may register and discover default/load-*. Needs --ca, but for loopback.")
+    private @Nullable Path tokenFile;
 
     @Option(names = "--workload", required = true, description = "One of: ${COMPLETION-CANDIDATES}.")
     private Workload workload = Workload.REGISTER;
@@ -105,7 +123,8 @@ public final class LoadCommand implements Callable<Integer> {
         Workload.Size size = new Workload.Size(callers, streams, leasesPerMessage, services, consistency, seed);
         Phases phases = Phases.ofSeconds(warmUp, seconds);
         InstanceNames names = new InstanceNames("load-" + Long.toString(System.currentTimeMillis(), 36));
-        try (Target target = new RegistryTarget(addresses, connections, Duration.ofSeconds(ttlSeconds), seed)) {
+        try (Target target = new RegistryTarget(
+                addresses, credentials(), connections, Duration.ofSeconds(ttlSeconds), Duration.ZERO, seed)) {
             long[] leases = Population.register(target, names, workload.population(size));
             List<Caller> all = workload.callers(target, size, names, leases);
             LoadResult result = rate > 0 ? OpenLoop.run(all, rate, phases) : ClosedLoop.run(all, phases);
@@ -114,5 +133,20 @@ public final class LoadCommand implements Callable<Integer> {
             spec.commandLine().getOut().flush();
         }
         return 0;
+    }
+
+    private Credentials credentials() {
+        if (ca != null && !Files.isRegularFile(ca)) {
+            throw new ParameterException(spec.commandLine(), "--ca: " + ca + " is no file");
+        }
+        if (tokenFile != null && ca == null && !addresses.stream().allMatch(LOOPBACK.asMatchPredicate())) {
+            throw new ParameterException(
+                    spec.commandLine(), "--token-file needs --ca: a token goes in plaintext to loopback alone");
+        }
+        try {
+            return new Credentials(Optional.ofNullable(ca), tokenFile == null ? "" : Credentials.tokenIn(tokenFile));
+        } catch (IOException e) {
+            throw new ParameterException(spec.commandLine(), "--token-file: cannot read " + e.getMessage(), e);
+        }
     }
 }

@@ -1,6 +1,8 @@
 package io.serviceregistry.bench.load;
 
 import io.grpc.Channel;
+import io.serviceregistry.bench.load.Target.Freshness;
+import io.serviceregistry.bench.load.Target.Renewals;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -38,13 +40,18 @@ public final class RegistryTarget implements Target {
      * @param seed for the order in which services are asked for
      */
     public RegistryTarget(List<String> addresses, int connectionsPerNode, Duration ttl, long seed) {
-        this(addresses, connectionsPerNode, ttl, Duration.ZERO, seed);
+        this(addresses, Credentials.NONE, connectionsPerNode, ttl, Duration.ZERO, seed);
     }
 
-    /** The same with instances that go so long after they have lapsed. */
+    /** The same with credentials, and with instances that go so long after they have lapsed. */
     public RegistryTarget(
-            List<String> addresses, int connectionsPerNode, Duration ttl, Duration removeAfter, long seed) {
-        this.channels = new Channels(addresses, connectionsPerNode);
+            List<String> addresses,
+            Credentials credentials,
+            int connectionsPerNode,
+            Duration ttl,
+            Duration removeAfter,
+            long seed) {
+        this.channels = new Channels(addresses, credentials, connectionsPerNode);
         this.lease = LeasePolicy.newBuilder()
                 .setTtlMillis(ttl.toMillis())
                 .setRemoveAfterMillis(removeAfter.toMillis())

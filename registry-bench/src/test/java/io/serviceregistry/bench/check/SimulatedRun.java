@@ -110,7 +110,7 @@ final class SimulatedRun {
 
     static StoredHistory history(List<Op> operations, List<WatchPiece> watch) {
         TreeMap<Integer, List<WatchPiece>> watches = new TreeMap<>(Map.of(1, watch));
-        return StoredHistory.of(HistoryHeader.getDefaultInstance(), operations, watches, false);
+        return StoredHistory.of(HistoryHeader.getDefaultInstance(), operations, watches, List.of(), false);
     }
 
     static List<ExportedLog> logs(List<ExportedEntry> entries) {

@@ -1,0 +1,137 @@
+package io.serviceregistry.bench.check;
+
+import io.serviceregistry.bench.history.Op;
+import io.serviceregistry.bench.history.StoredHistory;
+import io.serviceregistry.bench.history.proto.TokenUse;
+import io.serviceregistry.bench.history.proto.TokenUse.Kind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Whether tokens worked until they were revoked, and no longer. Needs no log.
+ *
+ * <ol>
+ *   <li>No call is refused its right before anybody has asked for the revocation.
+ *   <li>No call succeeds that began after the revocation was acknowledged.
+ *   <li>A watch ends within a second of that, if its node was in touch with the majority. The history shows it: in each half of
+ *       that second the node was asked for a linearizable read, by anybody, and answered it.
+ * </ol>
+ */
+final class RevocationChecker {
+    private static final long SECOND_NANOS = 1_000_000_000;
+    private static final Set<String> REFUSALS = Set.of("UNAUTHENTICATED", "PERMISSION_DENIED", "PERMISSION_CHANGED");
+
+    private final Map<String, NavigableMap<Long, Long>> reads = new HashMap<>(); // by node, from call to return
+    private final Map<String, Long> askedNanos = new HashMap<>();
+    private final Map<String, Long> ackedNanos = new HashMap<>();
+    private final Map<String, Integer> served = new TreeMap<>();
+    private final Map<String, Integer> later = new TreeMap<>();
+    private final LongSummaryStatistics watchNanos = new LongSummaryStatistics();
+    private final List<Violation> violations = new ArrayList<>();
+    private int outOfTouch;
+
+    RevocationChecker(StoredHistory history) {
+        for (Op op : history.operations()) {
+            if (op.isGranted() && !op.kind().isWrite() && op.isLinearizable()) {
+                readsOf(op.record().getNode()).merge(op.callNanos(), op.returnNanos(), Math::min);
+            }
+        }
+        for (TokenUse use : history.tokenUses()) {
+            if (use.getKind() == Kind.KIND_REVOCATION) {
+                askedNanos.merge(use.getWho(), use.getCallNanos(), Math::min);
+                if (use.getReason().isEmpty()) {
+                    ackedNanos.merge(use.getWho(), use.getReturnNanos(), Math::min);
+                }
+            }
+        }
+        history.tokenUses().stream()
+                .filter(use -> use.getKind() != Kind.KIND_REVOCATION && ackedNanos.containsKey(use.getWho()))
+                .forEach(this::judge);
+    }
+
+    private void judge(TokenUse use) {
+        long acked = ackedNanos.getOrDefault(use.getWho(), Op.NEVER);
+        boolean succeeded = use.getReason().isEmpty();
+        boolean refused = REFUSALS.contains(use.getReason());
+        if (refused && use.getReturnNanos() < askedNanos.getOrDefault(use.getWho(), Op.NEVER)) {
+            violated("Linearizable", use, "got " + use.getReason() + " before any revocation");
+        } else if (use.getKind() == Kind.KIND_WATCHING) {
+            judgeEnd(use, acked, refused);
+        } else if (use.getCallNanos() > acked) {
+            later.merge(succeeded ? "succeeded" : refused ? "refused" : "failed", 1, Integer::sum);
+            if (succeeded) {
+                violated(
+                        "RevokedMeansRefused",
+                        use,
+                        "succeeded; the revocation was acknowledged at %.3f s".formatted(acked / 1e9));
+            }
+        } else if (succeeded) {
+            served.merge(kindOf(use), 1, Integer::sum);
+        }
+    }
+
+    private void judgeEnd(TokenUse watch, long acked, boolean refused) {
+        long nanos = Math.max(0, watch.getReturnNanos() - acked);
+        if (!refused && nanos <= SECOND_NANOS) {
+            return; // it went with its connection, which says nothing
+        }
+        if (!readsInHalfASecond(watch.getNode(), acked)
+                || !readsInHalfASecond(watch.getNode(), acked + SECOND_NANOS / 2)) {
+            outOfTouch++;
+            return;
+        }
+        watchNanos.accept(nanos);
+        if (nanos > SECOND_NANOS) {
+            violated(
+                    "RevokedMeansRefused",
+                    watch,
+                    "ended %.3f s after the revocation, with %s".formatted(nanos / 1e9, watch.getReason()));
+        }
+    }
+
+    private boolean readsInHalfASecond(String node, long fromNanos) {
+        long toNanos = fromNanos + SECOND_NANOS / 2;
+        return readsOf(node).subMap(fromNanos, toNanos).values().stream().anyMatch(returned -> returned <= toNanos);
+    }
+
+    private NavigableMap<Long, Long> readsOf(String node) {
+        return reads.computeIfAbsent(node, none -> new TreeMap<>());
+    }
+
+    private void violated(String promise, TokenUse use, String what) {
+        violations.add(new Violation(
+                promise,
+                "%s of %s through %s, begun at %.3f s, %s"
+                        .formatted(kindOf(use), use.getWho(), use.getNode(), use.getCallNanos() / 1e9, what)));
+    }
+
+    private static String kindOf(TokenUse use) {
+        return use.getKind().name().replace("KIND_", "").toLowerCase(Locale.ROOT);
+    }
+
+    /** Undecided when no token was seen both working and revoked. */
+    HistoryCheck.Result result() {
+        Map<String, String> counts = new LinkedHashMap<>();
+        counts.put("tokens revoked", Integer.toString(ackedNanos.size()));
+        counts.put("  calls served before", HistoryCheck.listed(served));
+        counts.put("  calls begun afterwards", HistoryCheck.listed(later));
+        counts.put(
+                "  watches ended",
+                "%d, the slowest after %.0f ms"
+                        .formatted(watchNanos.getCount(), Math.max(0, watchNanos.getMax()) / 1e6));
+        counts.put("  watches on nodes out of touch", Integer.toString(outOfTouch));
+        boolean tried = !served.isEmpty() && !later.isEmpty() && watchNanos.getCount() > 0;
+        return new HistoryCheck.Result(
+                counts,
+                violations,
+                tried ? List.of() : List.of("revocations: no calls before and after one, or no watch across it"));
+    }
+}

@@ -1,0 +1,72 @@
+package io.serviceregistry.bench.cluster;
+
+import io.serviceregistry.proto.v1.RequestId;
+import io.serviceregistry.proto.v1.RevokeGrantRequest;
+import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.SetGrantRequest;
+import io.serviceregistry.proto.v1.Verb;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+
+/** A new token of the registry. */
+public final class Token {
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int SECRET_BYTES = 32;
+
+    private final String name;
+    private final String text;
+
+    public Token(String name) {
+        byte[] secret = new byte[SECRET_BYTES];
+        RANDOM.nextBytes(secret);
+        this.name = name;
+        this.text = "reg_" + name + '_' + HexFormat.of().formatHex(secret);
+    }
+
+    /** Its holder, as grants name him. */
+    public String who() {
+        return "token:" + name;
+    }
+
+    /** What calls carry. */
+    public String text() {
+        return text;
+    }
+
+    /** Lets it register and discover services; may be sent again. */
+    public SetGrantRequest grant(String services) {
+        return SetGrantRequest.newBuilder()
+                .setRequestId(request(1))
+                .setWho(who())
+                .setTokenHash(hash())
+                .addRules(Rule.newBuilder()
+                        .addVerbs(Verb.VERB_DISCOVER)
+                        .addVerbs(Verb.VERB_REGISTER)
+                        .setService(services))
+                .build();
+    }
+
+    /** Makes it void; may be sent again. */
+    public RevokeGrantRequest revocation() {
+        return RevokeGrantRequest.newBuilder()
+                .setRequestId(request(2))
+                .setWho(who())
+                .build();
+    }
+
+    private RequestId.Builder request(int sequence) {
+        return RequestId.newBuilder().setClientId("token-" + name).setSequence(sequence);
+    }
+
+    String hash() {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

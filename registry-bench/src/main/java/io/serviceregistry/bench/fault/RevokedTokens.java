@@ -1,0 +1,163 @@
+package io.serviceregistry.bench.fault;
+
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.serviceregistry.bench.cluster.Token;
+import io.serviceregistry.bench.history.proto.TokenUse;
+import io.serviceregistry.bench.history.proto.TokenUse.Kind;
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.SampleInstance;
+import io.serviceregistry.bench.storm.Lots;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.DiscoverRequest;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.LeasePolicy;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.proto.v1.WatchResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/**
+ * One token after another is granted and revoked. Each is used on every node, the sick ones included: before its revocation, beside
+ * it, and at once after it. Runs on one thread; {@link #stop} is called by another.
+ */
+final class RevokedTokens implements Runnable {
+    private static final String SERVICE = "revoked";
+    private static final Duration DEADLINE = Duration.ofSeconds(7); // longer than any pause
+    private static final Duration ATTEMPT = Duration.ofSeconds(1);
+    private static final Duration REST = Duration.ofMillis(200);
+
+    private final List<NodeCalls> nodes;
+    private final String operator;
+    private final Recorder history;
+    private final RandomGenerator random;
+    private long leaseId;
+    private volatile boolean stopping;
+
+    /** @param operator a token that may grant */
+    RevokedTokens(List<NodeCalls> nodes, String operator, Recorder history, RandomGenerator random) {
+        this.nodes = nodes;
+        this.operator = operator;
+        this.history = history;
+        this.random = random;
+    }
+
+    @Override
+    public void run() {
+        insist(node -> node.call(RegistrationServiceGrpc.getRegisterMethod(), registration("renewed"), ATTEMPT)
+                .thenAccept(granted -> leaseId = granted.getLeaseId()));
+        for (int number = 1; !stopping; number++) {
+            Token token = new Token(SERVICE + '-' + number);
+            insist(node -> node.call(AccessServiceGrpc.getSetGrantMethod(), token.grant(SERVICE), ATTEMPT));
+            if (stopping) {
+                return; // the token may not have been granted
+            }
+            useEverywhere(token);
+            Waiting.elapse(REST);
+            useEverywhere(token);
+            insist(node -> recorded(
+                    begin(token, Kind.KIND_REVOCATION, node),
+                    node.call(AccessServiceGrpc.getRevokeGrantMethod(), token.revocation(), ATTEMPT)));
+            useEverywhere(token);
+            Waiting.elapse(REST.multipliedBy(2));
+        }
+    }
+
+    void stop() {
+        stopping = true;
+    }
+
+    /** Asks as the operator, at any node, until it succeeds or the run ends. */
+    private void insist(Function<NodeCalls, CompletableFuture<?>> call) {
+        while (!stopping) {
+            try {
+                call.apply(nodes.get(random.nextInt(nodes.size())).with(operator))
+                        .join();
+                return;
+            } catch (CompletionException e) {
+                history.failed("operator", NodeCalls.reasonOf(e));
+                Waiting.elapse(REST);
+            }
+        }
+    }
+
+    private void useEverywhere(Token token) {
+        for (NodeCalls connection : Lots.shuffled(nodes, random)) {
+            NodeCalls node = connection.with(token.text());
+            use(
+                    token,
+                    Kind.KIND_RENEWAL,
+                    node,
+                    RegistrationServiceGrpc.getRenewMethod(),
+                    RenewRequest.newBuilder().addLeaseIds(leaseId).build());
+            use(
+                    token,
+                    Kind.KIND_READ,
+                    node,
+                    DiscoveryServiceGrpc.getDiscoverMethod(),
+                    DiscoverRequest.newBuilder().setService(SERVICE).build());
+            use(token, Kind.KIND_WRITE, node, RegistrationServiceGrpc.getRegisterMethod(), registration(node.node()));
+            watch(token, node);
+        }
+    }
+
+    private <Q> void use(Token token, Kind kind, NodeCalls node, MethodDescriptor<Q, ?> method, Q request) {
+        var unused = recorded(begin(token, kind, node), node.call(method, request, DEADLINE));
+    }
+
+    private CompletableFuture<?> recorded(TokenUse.Builder use, CompletableFuture<?> call) {
+        return call.whenComplete((answer, failure) -> history.used(use, failure));
+    }
+
+    /** With a deadline, so that a watch which no node ends is recorded too. */
+    private void watch(Token token, NodeCalls node) {
+        TokenUse.Builder use = begin(token, Kind.KIND_WATCH, node);
+        ClientCalls.asyncServerStreamingCall(
+                node.newCall(DiscoveryServiceGrpc.getWatchMethod(), CallOptions.DEFAULT.withDeadlineAfter(DEADLINE)),
+                WatchRequest.newBuilder().addServices(SERVICE).build(),
+                new StreamObserver<WatchResponse>() {
+                    @Override
+                    public void onNext(WatchResponse response) {
+                        if (use.getKind() == Kind.KIND_WATCH) {
+                            history.used(use, null);
+                            use.setKind(Kind.KIND_WATCHING).setCallNanos(history.nanos());
+                        }
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        history.used(use, failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        history.used(use, null);
+                    }
+                });
+    }
+
+    private TokenUse.Builder begin(Token token, Kind kind, NodeCalls node) {
+        return TokenUse.newBuilder()
+                .setWho(token.who())
+                .setKind(kind)
+                .setNode(node.node())
+                .setCallNanos(history.nanos());
+    }
+
+    private static RegisterRequest registration(String id) {
+        return RegisterRequest.newBuilder()
+                .setInstance(SampleInstance.of(new InstanceNames.Name(SERVICE, id, 0))
+                        .setLease(LeasePolicy.newBuilder()
+                                .setTtlMillis(Duration.ofDays(1).toMillis())))
+                .build();
+    }
+}
