@@ -5,6 +5,7 @@ import io.serviceregistry.bench.fault.FaultsCommand;
 import io.serviceregistry.bench.load.LoadCommand;
 import io.serviceregistry.bench.peer.CompareCommand;
 import io.serviceregistry.bench.profile.ProfileCommand;
+import io.serviceregistry.bench.security.SecurityCommand;
 import io.serviceregistry.bench.size.SizeCommand;
 import io.serviceregistry.bench.visibility.VisibleCommand;
 import io.serviceregistry.bench.watch.WatchCommand;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Command;
             WatchCommand.class,
             VisibleCommand.class,
             SizeCommand.class,
+            SecurityCommand.class,
             CheckCommand.class
         },
         description = "Measures and attacks registries that it starts as processes on this machine.")

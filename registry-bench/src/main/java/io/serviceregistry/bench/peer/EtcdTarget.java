@@ -15,6 +15,8 @@ import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.OrderedStream;
 import io.serviceregistry.bench.load.SampleInstance;
 import io.serviceregistry.bench.load.Target;
+import io.serviceregistry.bench.load.Target.Freshness;
+import io.serviceregistry.bench.load.Target.Renewals;
 import io.serviceregistry.bench.load.Unary;
 import java.time.Duration;
 import java.util.List;

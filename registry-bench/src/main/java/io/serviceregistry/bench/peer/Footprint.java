@@ -5,10 +5,6 @@ import io.serviceregistry.bench.load.Population;
 import io.serviceregistry.bench.load.Target;
 import io.serviceregistry.bench.report.Comparison;
 import io.serviceregistry.bench.report.Comparison.Better;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -87,21 +83,8 @@ final class Footprint {
 
     private static double resident(Contender contender) {
         return contender.ids().stream()
-                .mapToDouble(id -> residentBytes(contender.process(id).pid()) / MEBI)
+                .mapToDouble(id -> contender.process(id).residentBytes() / MEBI)
                 .max()
                 .orElseThrow();
-    }
-
-    private static long residentBytes(long pid) {
-        try {
-            for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
-                if (line.startsWith("VmRSS:")) {
-                    return Long.parseLong(line.replaceAll("\\D", "")) << 10;
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        throw new IllegalStateException("no VmRSS of process " + pid);
     }
 }

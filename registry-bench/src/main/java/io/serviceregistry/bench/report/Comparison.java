@@ -60,7 +60,12 @@ public record Comparison(String name, String unit, Better better, List<Double> r
 
     /** A table of comparisons: medians, the median of the ratios, and the worst and best ratio. */
     public static Table table(List<Comparison> comparisons, String peerName) {
-        Table table = new Table("measure", "unit", "registry", peerName, "ratio", "from", "to", "pairs");
+        return table(comparisons, "registry", peerName);
+    }
+
+    /** The same of a registry in two conditions. */
+    public static Table table(List<Comparison> comparisons, String name, String peerName) {
+        Table table = new Table("measure", "unit", name, peerName, "ratio", "from", "to", "pairs");
         for (Comparison comparison : comparisons) {
             double[] ratios = comparison.advantages().stream()
                     .mapToDouble(Double::doubleValue)

@@ -1,0 +1,73 @@
+package io.serviceregistry.bench.security;
+
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/** Frames of HTTP/2 by hand: gRPC's client keeps to the limits that a server announces. */
+final class Http2 {
+    private static final int HEAD_BYTES = 9;
+
+    private static final byte[] DISCOVER = ascii(header(":method", "POST")
+            + header(":scheme", "http")
+            + header(":authority", "127.0.0.1")
+            + header(":path", '/' + DiscoveryServiceGrpc.getDiscoverMethod().getFullMethodName())
+            + header("content-type", "application/grpc")
+            + header("te", "trailers"));
+
+    private Http2() {}
+
+    /** A connection that begins so many calls, and resets each at once or leaves it open. */
+    static byte[] calls(int count, boolean reset) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.writeBytes(ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
+        out.writeBytes(frame(Http2FrameTypes.SETTINGS, 0, 0));
+        out.writeBytes(frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0));
+        for (int stream = 1; stream < 2 * count; stream += 2) {
+            out.writeBytes(frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, DISCOVER));
+            if (reset) {
+                out.writeBytes(frame(
+                        Http2FrameTypes.RST_STREAM, 0, stream, new byte[] {0, 0, 0, (byte) Http2Error.CANCEL.code()}));
+            }
+        }
+        return out.toByteArray();
+    }
+
+    /** Reads until the server ends a stream or the connection; the name of its error. */
+    static String refusal(DataInputStream in) throws IOException {
+        while (true) {
+            int lengthAndType = in.readInt();
+            in.skipNBytes(HEAD_BYTES - Integer.BYTES);
+            byte type = (byte) lengthAndType;
+            if (type == Http2FrameTypes.GO_AWAY || type == Http2FrameTypes.RST_STREAM) {
+                in.skipNBytes(type == Http2FrameTypes.GO_AWAY ? Integer.BYTES : 0); // the last stream
+                return String.valueOf(Http2Error.valueOf(in.readInt()));
+            }
+            in.skipNBytes(lengthAndType >>> Byte.SIZE);
+        }
+    }
+
+    private static byte[] frame(byte type, int flags, int stream, byte... payload) {
+        return ByteBuffer.allocate(HEAD_BYTES + payload.length)
+                .putInt((payload.length << Byte.SIZE) + type)
+                .put((byte) flags)
+                .putInt(stream)
+                .put(payload)
+                .array();
+    }
+
+    /** A literal of HPACK that is not indexed; name and value are shorter than 127. */
+    private static String header(String name, String value) {
+        return "\0" + (char) name.length() + name + (char) value.length() + value;
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+}

@@ -1,0 +1,87 @@
+package io.serviceregistry.bench.security;
+
+import io.serviceregistry.bench.cluster.DirectoryTree;
+import io.serviceregistry.bench.cluster.NodeJava;
+import io.serviceregistry.bench.cluster.RunDirectory;
+import io.serviceregistry.bench.report.Environment;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code registry-bench security}. */
+@Command(
+        name = "security",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measures what TLS and rights cost, and what others notice of a caller who goes past a budget or a limit.",
+            "",
+            "Starts clusters of its own on loopback. Shows medians and ratios of runs that take turns, and judges nothing."
+        })
+public final class SecurityCommand implements Callable<Integer> {
+    enum Part {
+        COST,
+        BUDGET,
+        LIMITS
+    }
+
+    @Option(names = "--part", split = ",", description = "Some of: ${COMPLETION-CANDIDATES} (all).")
+    private List<Part> parts = List.of(Part.values());
+
+    @Option(names = "--rounds", defaultValue = "5", description = "Runs for each figure (${DEFAULT-VALUE}).")
+    private int rounds;
+
+    @Option(
+            names = "--warm-up",
+            defaultValue = "30",
+            paramLabel = "SECONDS",
+            description = "Before the first round, shared by all that is compared (${DEFAULT-VALUE}).")
+    private double warmUp;
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "2",
+            paramLabel = "SECONDS",
+            description = "Measured in each run (${DEFAULT-VALUE}).")
+    private double seconds;
+
+    @Option(names = "--keep", description = "Leave data and logs in registry-bench/target/runs.")
+    private boolean keep;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() {
+        if (rounds < 1 || warmUp <= 0 || seconds <= 0) {
+            throw new ParameterException(spec.commandLine(), "--rounds, --warm-up and --seconds must be above 0");
+        }
+        Path checkout = RunDirectory.checkout();
+        Path directory = RunDirectory.create(RunDirectory.inTarget(checkout)).path();
+        NodeJava java = NodeJava.ofCheckout(checkout)
+                .withFlags(List.of("-Xms256m", "-Xmx1g", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"));
+        Trial trial = new Trial(
+                java, directory, rounds, warmUp, seconds, spec.commandLine().getOut()::println);
+        trial.say().accept(Environment.ofMachine(checkout, directory).text());
+        for (Part part : EnumSet.copyOf(parts)) {
+            trial.say().accept(part.name());
+            switch (part) {
+                case COST -> Cost.measure(trial);
+                case BUDGET -> Bystanders.besideAGreedyCaller(trial);
+                case LIMITS -> Bystanders.besideExcesses(trial);
+            }
+        }
+        if (keep) {
+            trial.say().accept("kept: " + directory);
+        } else {
+            DirectoryTree.delete(directory);
+        }
+        return 0;
+    }
+}
