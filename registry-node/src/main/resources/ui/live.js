@@ -33,9 +33,14 @@ async function seen() {
 /** The nodes that this page may read from; the one that it came from first. Those of other names would not let it. */
 export function bases() {
   const members = (state.members?.members ?? [])
-    .filter(member => member.http_address !== '')
+    .filter(member => URL.canParse(baseOf(member))) // not without an address, nor with a zone: [fe80::7%eth0]
     .map(member => new URL(baseOf(member)).origin);
-  return members.includes(HOME) ? [HOME, ...members.filter(base => base !== HOME)] : [HOME];
+  return members.includes(HOME) ? [HOME, ...members.filter(base => base !== HOME && isInThePolicy(base))] : [HOME];
+}
+
+/** A Content-Security-Policy cannot name IPv6 addresses, nor hosts with underscores: the browser would refuse to call these. */
+function isInThePolicy(base) {
+  return /^https?:\/\/[a-z0-9.-]+(:\d+)?$/.test(base);
 }
 
 /** Whether the page can outlive the node that it came from; true while nobody knows. */

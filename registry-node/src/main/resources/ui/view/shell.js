@@ -1,5 +1,5 @@
 // What is around every page: where it is, whether it is live, and how it looks.
-import {host} from '../api.js';
+import {HOME, host} from '../api.js';
 import {OLD_MILLIS, canMove} from '../live.js';
 import {duration, number, time} from '../format.js';
 import {to} from '../route.js';
@@ -32,7 +32,7 @@ export function shell() {
       el.main({id: 'main', tabindex: -1}, isKnown() ? [
         trouble ? el.p({class: `notice alarm ${trouble.tone}`, role: 'alert'}, trouble.text) : warnings(),
         PAGES[state.route.page](),
-        canMove() ? null : otherName(),
+        canMove() ? null : staysHere(),
       ] : el.p({key: 'loading', class: 'loading'}, 'Asking the nodes…')),
       el.p({class: `toast ${state.notice ? '' : 'none'}`, role: 'status'}, state.notice,
           state.notice ? el.button({type: 'button', class: 'plain-button', 'aria-label': 'Dismiss', onClick: dismiss}, '✕') : null),
@@ -93,6 +93,13 @@ function warnings() {
     phase === 'connecting' && why ? el.p({class: 'notice bad'}, why) : null,
     isOld() ? el.p({class: 'notice warn'}, `${node} has had no majority for ${duration(ageMillis)}: the others may know more.`) : null,
   ];
+}
+
+function staysHere() {
+  return state.members.members.some(each => baseOf(each) === HOME)
+      ? el.p({class: 'notice quiet'}, 'This page follows this node alone. To go on with another, it needs members whose HTTP addresses are '
+          + 'host names or IPv4 addresses.')
+      : otherName();
 }
 
 function otherName() {
