@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -35,11 +36,14 @@ import org.jspecify.annotations.Nullable;
  *       other origin is not given what is answered, by its browser.
  * </ul>
  *
- * <p>No preflight is ever answered, so that nothing but plain reads comes from another origin; and no credentials are.
+ * <p>A read with a token needs a preflight. No other preflight is answered, and cookies and certificates of the browser are never allowed.
  */
 public final class BrowserRules implements HttpRoutes {
     private static final Set<HttpMethod> SAFE =
             Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE);
+
+    /** Without it browsers ask again after five seconds. Each answer names the origin anew, so a former member gains nothing by it. */
+    private static final int PREFLIGHT_SECONDS = 600;
 
     private final Cluster cluster;
     private final TlsMode mode;
@@ -59,8 +63,11 @@ public final class BrowserRules implements HttpRoutes {
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
         if (ctx.path().startsWith("/v1/")) {
             ctx.addAdditionalResponseHeader(HttpHeaderNames.VARY, HttpHeaderNames.ORIGIN);
-            if (request.method() == HttpMethod.GET && origin != null && isMember(lower(origin))) {
+            if (origin != null && isAboutARead(request) && isMember(lower(origin))) {
                 ctx.setAdditionalResponseHeader(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+                if (request.method() == HttpMethod.OPTIONS) {
+                    return allowAToken();
+                }
             }
         }
         if (origin == null
@@ -76,6 +83,21 @@ public final class BrowserRules implements HttpRoutes {
                         Map.of(Failures.OUTCOME, Failures.NOT_APPLIED))
                 .toResponse()
                 .toHttpResponse();
+    }
+
+    /** A read, or its preflight. */
+    private static boolean isAboutARead(HttpRequest request) {
+        return request.method() == HttpMethod.GET
+                || (request.method() == HttpMethod.OPTIONS
+                        && request.headers().contains(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD, "GET"));
+    }
+
+    private static HttpResponse allowAToken() {
+        return HttpResponse.of(ResponseHeaders.builder(HttpStatus.NO_CONTENT)
+                .add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "GET")
+                .add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "authorization")
+                .addInt(HttpHeaderNames.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS)
+                .build());
     }
 
     /** Whether a page of this origin may change something here, where it came by this authority ({@code host:port}). */

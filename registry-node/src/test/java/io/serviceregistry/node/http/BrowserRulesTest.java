@@ -9,6 +9,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.TlsMode;
+import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,12 +166,36 @@ class BrowserRulesTest {
     }
 
     @Test
-    void noPreflightIsAnswered() throws Exception {
-        var answer = door.send(door.request("/v1/status")
-                .header("origin", "http://127.0.0.1:7501")
-                .header("access-control-request-method", "PUT")
-                .method("OPTIONS", BodyPublishers.noBody()));
+    void thePageOfAMemberMayReadWithAToken() throws Exception {
+        var answer = door.send(preflight("http://127.0.0.1:7501", "GET", "/v1/status"));
+        assertThat(answer.statusCode()).isEqualTo(204);
+        assertThat(answer.headers().map())
+                .containsEntry("access-control-allow-origin", List.of("http://127.0.0.1:7501"))
+                .containsEntry("access-control-allow-methods", List.of("GET"))
+                .containsEntry("access-control-allow-headers", List.of("authorization"))
+                .doesNotContainKey("access-control-allow-credentials");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://127.0.0.1:7501, PUT, /v1/status",
+        "http://127.0.0.1:7501, POST, /v1/status",
+        "http://127.0.0.1:7501, GET, /metrics",
+        "https://127.0.0.1:7501, GET, /v1/status",
+        "http://evil.example, GET, /v1/status",
+        "null, GET, /v1/status",
+    })
+    void noOtherPreflightIsAnswered(String origin, String method, String path) throws Exception {
+        var answer = door.send(preflight(origin, method, path));
         assertThat(answer.statusCode()).isIn(403, 405);
         assertThat(answer.headers().map().keySet()).noneMatch(name -> name.startsWith("access-control-"));
+    }
+
+    private HttpRequest.Builder preflight(String origin, String method, String path) {
+        return door.request(path)
+                .header("origin", origin)
+                .header("access-control-request-method", method)
+                .header("access-control-request-headers", "authorization")
+                .method("OPTIONS", BodyPublishers.noBody());
     }
 }
