@@ -1,4 +1,5 @@
 // Calls of the REST API. Reads go to whichever node the page follows; changes to the node that it came from, as no other takes them.
+import {authorization, token} from './token.js';
 
 export const HOME = location.origin;
 
@@ -9,8 +10,16 @@ export class Problem extends Error {
     Object.assign(this, {status, reason, particulars, unreachable});
   }
 
+  /** The node is well: the caller lacks a token or a right. */
+  get refused() {
+    return this.reason === 'UNAUTHENTICATED' || this.reason === 'PERMISSION_DENIED';
+  }
+
   /** For people. */
   get text() {
+    if (this.refused) {
+      return `Not allowed: ${this.message}`;
+    }
     const unknown = this.particulars.outcome === 'indeterminate' ? ' Nobody knows whether it was done: look before you try again.' : '';
     return (this.reason ? `${this.reason}: ${this.message}` : this.message) + unknown;
   }
@@ -44,7 +53,7 @@ export async function open(base, path, {method = 'GET', body, signal} = {}) {
       method,
       signal,
       body: body === undefined ? undefined : JSON.stringify(body),
-      headers: body === undefined ? {} : {'content-type': 'application/json'},
+      headers: {...authorization(base), ...(body === undefined ? {} : {'content-type': 'application/json'})},
       cache: 'no-store',
       credentials: 'omit',
       redirect: 'error',
@@ -59,10 +68,12 @@ export async function open(base, path, {method = 'GET', body, signal} = {}) {
   return response;
 }
 
-/** Reads JSON, or gives up. */
+/** Reads JSON, or gives up. An answer to somebody who has signed in or out meanwhile does not count. */
 export async function get(base, path, timeoutMillis = 5_000) {
-  const response = await open(base, path, {signal: AbortSignal.timeout(timeoutMillis)});
-  return response.json();
+  const sent = token();
+  const answer = open(base, path, {signal: AbortSignal.timeout(timeoutMillis)}).then(response => response.json());
+  await Promise.allSettled([answer]);
+  return token() === sent ? answer : get(base, path, timeoutMillis);
 }
 
 /** Changes something, at the node that this page came from. */

@@ -4,6 +4,7 @@ import {hurry, start} from './polls.js';
 import {route} from './route.js';
 import {changed, forgetNamespace, onChange, resetFilter, state} from './state.js';
 import {el, render} from './tags.js';
+import {isSigningIn} from './view/access.js';
 import {askAsGiven, showDialog} from './view/dialog.js';
 import {shell} from './view/shell.js';
 
@@ -12,7 +13,7 @@ let headingWanted = false;
 
 onChange(() => {
   render(shell(), app);
-  showDialog();
+  showDialog(!isSigningIn());
   if (headingWanted) {
     headingWanted = false;
     document.querySelector('#main h1')?.focus();
@@ -25,10 +26,11 @@ function go() {
   const {service = '', instance = ''} = state.route.given;
   resetFilter({service, instance});
   state.dialog = null;
+  state.signIn = null;
   document.title = [state.route.instanceId, state.route.service, state.route.page, 'Service registry'].filter(Boolean).join(' · ');
   if (state.route.namespace !== namespace) {
     forgetNamespace();
-    follow(state.route.namespace);
+    follow(state.route.namespace, hurry);
   }
   hurry();
   changed();
@@ -41,7 +43,7 @@ window.addEventListener('hashchange', () => {
 });
 state.route = route(location.hash);
 app.replaceChildren();
-follow(state.route.namespace);
+follow(state.route.namespace, hurry);
 start();
 go();
 render(el.p({class: 'loading'}, 'Loading…'), app);

@@ -3,6 +3,7 @@ import {HOME, Problem, host, open, problemOf} from './api.js';
 import {Catalog} from './catalog.js';
 import {events} from './events.js';
 import {baseOf, changed, hearTime, state} from './state.js';
+import {token} from './token.js';
 
 /** A node says something every five seconds at least. */
 const SILENCE_MILLIS = 12_000;
@@ -48,16 +49,17 @@ export function canMove() {
   return state.members === null || bases().length > 1 || state.members.members.length === 1;
 }
 
-/** Follows a namespace from now on, and no other. */
-export function follow(namespace) {
+/** Follows a namespace from now on, and no other; tells when the caller's rights may have changed. */
+export function follow(namespace, onRights) {
   following?.stop();
-  following = new Following(namespace);
+  following = new Following(namespace, onRights);
   following.run();
 }
 
 class Following {
-  constructor(namespace) {
+  constructor(namespace, onRights) {
     this.namespace = namespace;
+    this.onRights = onRights;
     this.resume = null;
     this.stopped = false;
     this.abort = new AbortController();
@@ -87,6 +89,10 @@ class Following {
           this.lost(new Problem(HIDDEN));
           continue; // where it was, at the same node
         }
+        if (!this.stopped && isAboutRights(failure, base)) {
+          await this.awaitRights(failure);
+          continue;
+        }
         this.lost(failure);
       }
       const all = bases();
@@ -99,9 +105,25 @@ class Following {
     }
   }
 
+  /** The node is well, and is asked again for a whole snapshot: at once when rights have changed, now and then while they are missing. */
+  awaitRights(problem) {
+    this.resume = null;
+    if (problem.refused) {
+      state.catalog = null;
+      state.live = {...state.live, phase: 'refused', why: problem.text, since: null, alone: false};
+      changed();
+    }
+    this.onRights();
+    return new Promise(resolve => setTimeout(resolve, problem.refused ? LONGEST_WAIT_MILLIS : Math.random() * this.spreadMillis));
+  }
+
   lost(failure) {
     if (this.stopped) {
       return;
+    }
+    if (failure.refused) {
+      state.refusal = failure;
+      this.resume = null; // other rights may show other services
     }
     if (failure.reason === 'REVISION_IN_FUTURE') {
       this.resume = null; // it is of a log that this cluster does not have
@@ -160,11 +182,19 @@ class Following {
   }
 
   isLive(base, node, revision, ageMillis) {
+    if (this.failures > 0 || state.live.phase === 'refused') {
+      this.onRights(); // nobody has told of them meanwhile
+    }
     this.failures = 0;
     this.unreachable = 0;
     state.live = {phase: 'live', base, node, revision, since: null, why: '', ageMillis, alone: false};
     changed();
   }
+}
+
+/** Each node has its own file of operators: a token that another node does not know may be good at the next. */
+function isAboutRights({reason}, base) {
+  return reason === 'PERMISSION_CHANGED' || reason === 'PERMISSION_DENIED' || (reason === 'UNAUTHENTICATED' && (base === HOME || token() === null));
 }
 
 /** Cuts a connection over which nothing has come for a while. */

@@ -1,6 +1,7 @@
 // What has happened before somebody looked: the changes that a node keeps in memory, and what each node has seen of the cluster.
 import {get} from './api.js';
 import {bases} from './live.js';
+import {callerName, lack} from './rights.js';
 import {hearTime, registryNow, state} from './state.js';
 
 /** As many as one answer has. */
@@ -20,7 +21,7 @@ export async function readPast() {
     return false;
   }
   const query = changesQuery();
-  const wanted = `${state.live.base} ${state.filter.reason} ${query}`;
+  const wanted = `${callerName()} ${state.live.base} ${state.filter.reason} ${query}`;
   const {revision} = state.live;
   const isRecent = performance.now() - read.at < (revision === read.revision ? READ_AGAIN_MILLIS : BUSY_MILLIS);
   if (wanted === read.wanted && isRecent) {
@@ -48,7 +49,7 @@ export async function readPast() {
 }
 
 function readsChanges() {
-  return state.filter.reason !== 'cluster';
+  return state.filter.reason !== 'cluster' && !lack('DISCOVER');
 }
 
 function changesQuery() {

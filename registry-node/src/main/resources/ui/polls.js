@@ -1,10 +1,12 @@
-// What no watch tells is asked for now and then: the members, the namespaces, the overrides, how long leases last, and the past.
+// What no watch tells is asked for now and then: the caller, the members, the namespaces, the overrides, how long leases last, and the past.
 import {get, instancePath, servicePath} from './api.js';
 import {bases} from './live.js';
 import {readPast} from './past.js';
+import {lack} from './rights.js';
 import {changed, hearTime, state} from './state.js';
 import {missing} from './verdict.js';
 
+const CALLER_MILLIS = 10_000;
 const MEMBERS_MILLIS = 2_000;
 const MEMBERS_MILLIS_ELSEWHERE = 10_000;
 const LEASES_MILLIS = 5_000;
@@ -18,12 +20,17 @@ export const LEASES_READ = 500;
 
 /** Asks for as long as the page is there. */
 export function start() {
+  repeat(readCaller, () => CALLER_MILLIS);
   repeat(readMembers, () => (state.route.page === 'cluster' ? MEMBERS_MILLIS : MEMBERS_MILLIS_ELSEWHERE));
-  repeat(readLeases, () => LEASES_MILLIS);
-  repeat(readNamespaces, () => NAMESPACES_MILLIS);
-  repeat(readOverrides, () => OVERRIDES_MILLIS);
-  repeat(readPast, () => PAST_MILLIS);
+  repeat(ifAdmitted(readLeases), () => LEASES_MILLIS);
+  repeat(ifAdmitted(readNamespaces), () => NAMESPACES_MILLIS);
+  repeat(ifAdmitted(readOverrides), () => OVERRIDES_MILLIS);
+  repeat(ifAdmitted(readPast), () => PAST_MILLIS);
   setInterval(() => document.hidden || changed(), 1_000); // times that pass
+}
+
+function ifAdmitted(ask) {
+  return () => state.refusal === null && ask();
 }
 
 const sleepers = new Set();
@@ -55,12 +62,23 @@ function sleep(millis) {
   });
 }
 
+async function readCaller() {
+  try {
+    state.caller = await get(state.live.base, '/v1/whoami', 2_500);
+  } catch (problem) {
+    state.caller = problem.refused ? null : state.caller ?? null; // the members say what is wrong
+  }
+}
+
+/** Any grant allows this: who is refused here can do nothing but sign in. */
 async function readMembers() {
   try {
     state.members = await membersOf(state.live.base);
     state.membersError = '';
+    state.refusal = null;
     hearTime(state.members.header);
   } catch (problem) {
+    state.refusal = problem.refused ? problem : state.refusal;
     state.membersError = problem.text ?? String(problem);
   }
 }
@@ -86,7 +104,7 @@ async function readNamespaces() {
 
 async function readOverrides() {
   const {page, namespace} = state.route;
-  if (page !== 'overrides') {
+  if (page !== 'overrides' || lack('OPERATE')) {
     return false;
   }
   try {
@@ -103,7 +121,7 @@ async function readOverrides() {
 
 async function readLeases() {
   const {page, namespace, service, instanceId} = state.route;
-  if (page !== 'service' && page !== 'instance') {
+  if ((page !== 'service' && page !== 'instance') || lack('DISCOVER', service)) {
     return false;
   }
   const query = 'with_lease_state=true&read.consistency=local';

@@ -6,8 +6,14 @@ const NO_FILTER = {services: '', trouble: false, instances: '', status: '', serv
 
 export const state = {
   route: {page: 'cluster', namespace: 'default'},
-  /** phase: connecting, live or reconnecting; since: when the data became stale; alone: no node answers. */
+  /** phase: connecting, live, reconnecting or refused; since: when the data became stale; alone: no node answers. */
   live: {phase: 'connecting', base: location.origin, node: '', revision: null, since: null, why: '', ageMillis: 0, alone: false},
+  /** The last answer of WhoAmI; undefined until the first, null when there is none to be had. */
+  caller: undefined,
+  /** The problem of a caller who may not even see the members. */
+  refusal: null,
+  /** {error} while somebody is at the field for a token. */
+  signIn: null,
   /** What matches in the namespace that is watched; null until the first snapshot is complete. */
   catalog: null,
   /** What the nodes remember, the newest first; null until it is there. */
@@ -59,6 +65,13 @@ export function forgetNamespace() {
   state.past = null;
   state.overrides = null;
   state.leases = {service: '', byId: new Map(), error: ''};
+}
+
+/** Forgets what another caller was told, but for the members: they say whom to ask next. */
+export function forgetCaller() {
+  forgetNamespace();
+  Object.assign(state, {caller: undefined, refusal: null, signIn: null, namespaces: null, membersError: '', overridesError: '', pastError: '', notice: ''});
+  state.live = {...state.live, phase: 'connecting', why: ''};
 }
 
 /** Forgets what narrowed the lists of another page down; some of it may be in the address of this one. */

@@ -1,10 +1,12 @@
 // The front page: what is in trouble first, then the nodes and whether their states agree.
 import {HOME} from '../api.js';
 import {duration, number, plural} from '../format.js';
+import {limitsOf} from '../rights.js';
 import {to} from '../route.js';
 import {baseOf, state} from '../state.js';
 import {el} from '../tags.js';
 import {missing} from '../verdict.js';
+import {denied, partly} from './access.js';
 import {askRelease} from './dialog.js';
 import {badge, empty, howToRegister, sorted, table} from './parts.js';
 import {inTrouble, servicesTable} from './services.js';
@@ -22,7 +24,9 @@ export function clusterPage() {
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Cluster'), members ? el.span({class: 'dim'}, members.header.cluster_id) : null),
       membersError && !live.alone ? el.p({class: 'notice bad'}, `The members cannot be read now: ${membersError}`) : null,
-      isThere ? [tiles(members.members), services(), holds(members.members), nodes(members.members), namespaces()] : empty('Asking the nodes…'));
+      isThere
+          ? [tiles(members.members), denied('DISCOVER') ?? services(), partly('DISCOVER'), holds(members.members), nodes(members.members), namespaces()]
+          : empty('Asking the nodes…'));
 }
 
 function tiles(members) {
@@ -37,7 +41,18 @@ function tiles(members) {
       tile('Members', `${answering.length} of ${members.length}`, down.length === 0 ? 'all answer' : downDetail(members, down),
           down.length === 0 ? '' : missing(members) > 0 ? 'bad' : 'warn'),
       tile('State', verdict, detail, tone),
-      tile('Instances', number(newest.instances), `in ${plural(newest.services, 'service')}`));
+      tile('Instances', number(newest.instances), `in ${plural(newest.services, 'service')}`),
+      tile('Access', ...access(answering)));
+}
+
+/** [verdict, detail, tone]. Open is a choice, and the usual one on a laptop; only nodes that disagree are trouble. */
+function access(statuses) {
+  const open = statuses.filter(each => each.access_mode !== 'ACCESS_MODE_CLOSED').map(each => each.header.node_id);
+  const wire = statuses.every(each => each.tls?.mode === 'TLS_MODE_REQUIRED') ? 'TLS only' : 'takes plaintext';
+  if (open.length === 0) {
+    return ['closed', `rights needed; ${wire}`];
+  }
+  return open.length === statuses.length ? ['open', `to everybody; ${wire}`] : ['partly open', `at ${open.join(', ')}`, 'warn'];
 }
 
 function downDetail(members, down) {
@@ -79,7 +94,7 @@ function services() {
     return null;
   }
   if (catalog.services.size === 0) {
-    return empty(el.p(null, `No service is registered in namespace ${namespace}.`), howToRegister());
+    return empty(el.p(null, `No service${limitsOf('DISCOVER') ? ' that you may see' : ''} is registered in namespace ${namespace}.`), howToRegister());
   }
   const worst = inTrouble(catalog);
   return el.section({'aria-label': 'Services in trouble'},

@@ -2,6 +2,7 @@
 // says so at once, and the same dialog, filled in as it is, is a click away on another node.
 import {HOME, Problem, change, host, overridePath, servicePath} from '../api.js';
 import {plural, status} from '../format.js';
+import {lack, limitsOf} from '../rights.js';
 import {toWith} from '../route.js';
 import {baseOf, changed, state} from '../state.js';
 import {el} from '../tags.js';
@@ -95,6 +96,9 @@ export function registeredIn({instance, service, zone}) {
   if (catalog === null || (instance ?? service ?? zone).namespace !== state.route.namespace) {
     return null;
   }
+  if (zone ? limitsOf('DISCOVER') : lack('DISCOVER', (instance ?? service).service)) {
+    return null;
+  }
   if (zone) {
     return catalog.sorted.reduce((count, each) => count + [...each.instances.values()].filter(({spec}) => spec.zone === zone.zone).length, 0);
   }
@@ -168,13 +172,15 @@ function elsewhere({kind, values}) {
   return [' ', el.a({href: `${baseOf(other)}/ui/${here}`, rel: 'noreferrer'}, `Go on with this on ${other.node_id}`), '.'];
 }
 
-/** Makes what is on the screen follow the state. */
-export function showDialog() {
+/** Makes what is on the screen follow the state. A dialog that may not be shown waits, as it was filled in. */
+export function showDialog(mayBeShown) {
   const dialog = document.getElementById('dialog');
-  if (state.dialog !== null && !dialog.open) {
+  const isWanted = mayBeShown && state.dialog !== null;
+  if (isWanted && !dialog.open) {
     shown = state.dialog.number;
     dialog.showModal();
-  } else if (state.dialog === null && dialog.open) {
+  } else if (!isWanted && dialog.open) {
+    shown = 0;
     dialog.close();
   }
 }

@@ -4,6 +4,7 @@ import {PAST_ROWS} from '../past.js';
 import {to} from '../route.js';
 import {ROWS, changed, state} from '../state.js';
 import {el} from '../tags.js';
+import {denied, partly} from './access.js';
 import {badge, empty, filterChoice, filterField, howToRegister, instanceLink, matches, namespaceField, statusChip, table} from './parts.js';
 
 const REASONS = [['', 'anything'], ['cluster', 'nodes, leaders and holds'], ['REGISTERED', 'registered'], ['REPLACED', 'replaced'],
@@ -30,7 +31,9 @@ export function eventsPage() {
       el.div({class: 'tools'}, namespaceField(), filterField('service', 'Service', 'part of a name'), filterField('instance', 'Instance', 'part of an id'),
           filterChoice('reason', 'What', REASONS), filterChoice('within', 'When', TIMES)),
       state.pastError ? el.p({class: 'notice warn'}, `The changes cannot be read now: ${state.pastError}`) : null,
+      denied('DISCOVER'),
       list(rows),
+      partly('DISCOVER'),
       state.past?.more ? more() : null,
       state.past === null ? null : el.p({class: 'dim note'}, whence(state.past)));
 }

@@ -3,6 +3,7 @@ import {duration, isWebAddress, name, number, status} from '../format.js';
 import {to, toWith} from '../route.js';
 import {registryNow, state} from '../state.js';
 import {el} from '../tags.js';
+import {denied} from './access.js';
 import {ago, badge, chip, empty, endpointText, leaseLeft, sinceAndWhy, statusChip, table} from './parts.js';
 import {overrideButtons} from './service.js';
 
@@ -16,7 +17,7 @@ export function instancePage() {
           instance?.held ? badge('held', 'warn') : null,
           instance ? el.span({class: 'actions end'},
               el.a({class: 'button', href: toWith({service, instance: instanceId}, 'events', namespace)}, 'Its events'), overrideButtons(instance)) : null),
-      instance ? details(instance) : empty(state.catalog === null
+      instance ? details(instance) : denied('DISCOVER', service) ?? empty(state.catalog === null
           ? 'Waiting for the first snapshot…'
           : ['It is not registered. ', el.a({href: toWith({service, instance: instanceId}, 'events', namespace)}, 'What has happened?')]));
 }

@@ -3,6 +3,7 @@ import {duration, plural} from '../format.js';
 import {to} from '../route.js';
 import {registryNow, state} from '../state.js';
 import {el} from '../tags.js';
+import {denied, partly} from './access.js';
 import {askClear, askOverride, registeredIn} from './dialog.js';
 import {empty, instanceLink, moreButton, namespaceField, someRows, sorted, statusChip, table} from './parts.js';
 
@@ -23,8 +24,11 @@ export function overridesPage() {
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Overrides'),
           el.button({type: 'button', class: 'end', onClick: () => askOverride(null)}, 'Override…')),
       el.div({class: 'tools'}, namespaceField()),
-      overridesError ? el.p({class: 'notice warn'}, `The overrides cannot be read now: ${overridesError}`) : null,
-      list(overrides));
+      denied('OPERATE') ?? [
+        overridesError ? el.p({class: 'notice warn'}, `The overrides cannot be read now: ${overridesError}`) : null,
+        list(overrides),
+        partly('OPERATE'),
+      ]);
 }
 
 function list(overrides) {

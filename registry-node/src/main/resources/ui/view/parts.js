@@ -1,5 +1,6 @@
 // What several pages are made of.
 import {duration, reason, status} from '../format.js';
+import {isClosed} from '../rights.js';
 import {to} from '../route.js';
 import {ROWS, baseOf, changed, registryNow, state} from '../state.js';
 import {el} from '../tags.js';
@@ -172,11 +173,12 @@ export function empty(...children) {
 /** How to fill an empty registry, for this very node. */
 export function howToRegister() {
   const home = state.members?.members.find(each => baseOf(each) === location.origin);
+  const [header, option] = isClosed() ? [' -H "Authorization: Bearer $(cat FILE)"', ' --token-file FILE'] : ['', ''];
   return el.div({class: 'how'},
       el.p(null, 'Register an instance with ', el.b(null, 'curl'), ':'),
-      el.pre(null, `curl ${location.origin}/register -d '{"service":"orders","address":"http://10.0.0.7:8080"}'`),
+      el.pre(null, `curl ${location.origin}/register${header} -d '{"service":"orders","address":"http://10.0.0.7:8080"}'`),
       el.p(null, 'or keep one alive until you interrupt it:'),
-      el.pre(null, `registryctl register orders --id o1 --endpoint http://10.0.0.7:8080 --keep-alive${home ? ` --address ${home.grpc_address}` : ''}`));
+      el.pre(null, `registryctl register orders --id o1 --endpoint http://10.0.0.7:8080 --keep-alive${option}${home ? ` --address ${home.grpc_address}` : ''}`));
 }
 
 /** Items in the order that somebody has chosen for a table; else as they are. */

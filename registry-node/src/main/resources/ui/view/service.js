@@ -4,6 +4,7 @@ import {LEASES_READ} from '../polls.js';
 import {to, toWith} from '../route.js';
 import {state} from '../state.js';
 import {el} from '../tags.js';
+import {denied} from './access.js';
 import {askClear, askOverride, askRelease} from './dialog.js';
 import {badge, empty, endpointText, filterField, instanceLink, leaseLeft, matches, moreButton, sinceAndWhy, someRows, sorted, statusChip, statusFilter,
   table} from './parts.js';
@@ -28,7 +29,7 @@ export function servicePage() {
           el.span({class: 'actions end'},
               el.a({class: 'button', href: toWith({service: name}, 'events', namespace)}, 'Its events'),
               el.button({type: 'button', onClick: () => askOverride({service: {namespace, service: name}})}, 'Override service…'))),
-      service ? instances(namespace, service) : empty(state.catalog === null
+      service ? instances(namespace, service) : denied('DISCOVER', name) ?? empty(state.catalog === null
           ? 'Waiting for the first snapshot…'
           : ['No instance is registered under that name: there never was one, or the last one is gone. ',
             el.a({href: toWith({service: name}, 'events', namespace)}, 'What has happened?')]));

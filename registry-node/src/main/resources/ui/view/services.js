@@ -1,8 +1,10 @@
 // The services of a namespace, and those of them that are in trouble.
 import {plural, reason} from '../format.js';
+import {lack, limitsOf} from '../rights.js';
 import {to} from '../route.js';
 import {changed, state} from '../state.js';
 import {el} from '../tags.js';
+import {denied, partly} from './access.js';
 import {ago, badge, bar, empty, filterField, howToRegister, matches, moreButton, namespaceField, sorted, statusChips, statusFilter,
   table} from './parts.js';
 
@@ -21,11 +23,12 @@ export function servicesPage() {
   const count = shown.length === all.length ? plural(all.length, 'service') : `${shown.length} of ${plural(all.length, 'service')}`;
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Services'),
-          state.catalog === null ? null : el.p({class: 'dim'}, count),
+          state.catalog === null || lack('DISCOVER') ? null : el.p({class: 'dim'}, count),
           statusFilter(sum(all))),
       el.div({class: 'tools'}, namespaceField(), filterField('services', 'Filter', 'part of a name'), troubleBox()),
-      list(namespace, all, shown),
-      moreButton(shown, 'services'));
+      denied('DISCOVER') ?? list(namespace, all, shown),
+      moreButton(shown, 'services'),
+      partly('DISCOVER'));
 }
 
 /** The services that are not wholly healthy, the largest trouble first. */
@@ -69,7 +72,7 @@ function list(namespace, all, shown) {
     return empty('Waiting for the first snapshot…');
   }
   if (all.length === 0) {
-    return empty(el.p(null, 'No service is registered in this namespace.'), howToRegister());
+    return empty(el.p(null, `No service${limitsOf('DISCOVER') ? ' that you may see' : ''} is registered in this namespace.`), howToRegister());
   }
   if (shown.length === 0) {
     return empty('No service matches.');

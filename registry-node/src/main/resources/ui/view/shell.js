@@ -2,10 +2,12 @@
 import {HOME, host} from '../api.js';
 import {OLD_MILLIS, canMove} from '../live.js';
 import {duration, number, time} from '../format.js';
+import {lack} from '../rights.js';
 import {to} from '../route.js';
 import {baseOf, changed, state} from '../state.js';
 import {el} from '../tags.js';
 import {alarm} from '../verdict.js';
+import {isSigningIn, signInPage, whoAmI} from './access.js';
 import {clusterPage} from './cluster.js';
 import {dialogView} from './dialog.js';
 import {eventsPage} from './events.js';
@@ -21,15 +23,16 @@ const NEWS_MILLIS = 2_000;
 const THEMES = ['auto', 'light', 'dark'];
 
 export function shell() {
-  const trouble = alarm();
+  const trouble = state.refusal === null ? alarm() : null;
   return el.div({class: `shell ${trouble ? 'stuck' : ''}`},
       el.a({class: 'skip', href: '#main', onClick: skip}, 'Skip to the content'),
       el.header({class: 'top'},
           el.a({class: 'brand', href: to('cluster')}, el.img({src: 'icon.svg', alt: '', width: 26, height: 26}), 'Service registry'),
           el.nav({'aria-label': 'Pages'}, link('cluster', 'Cluster'), link('services', 'Services', 'service', 'instance'), link('overrides', 'Overrides'), link('events', 'Events')),
           connection(trouble),
+          whoAmI(),
           themeButton()),
-      el.main({id: 'main', tabindex: -1}, isKnown() ? [
+      el.main({id: 'main', tabindex: -1}, isSigningIn() ? signInPage() : isKnown() ? [
         trouble ? el.p({class: `notice alarm ${trouble.tone}`, role: 'alert'}, trouble.text) : warnings(),
         PAGES[state.route.page](),
         canMove() ? null : staysHere(),
@@ -39,9 +42,9 @@ export function shell() {
       dialogView());
 }
 
-/** A page begins when it is known whether the cluster serves: what says so is above all else, and would push it down. */
+/** A page begins when it is known who calls, and whether the cluster serves: what says so is above all else, and would push it down. */
 function isKnown() {
-  return state.members !== null || state.membersError !== '';
+  return state.caller !== undefined && (state.members !== null || state.membersError !== '');
 }
 
 function skip(event) {
@@ -65,6 +68,9 @@ function connection(trouble) {
   const {phase, base, node, revision, since} = state.live;
   if (trouble?.tone === 'bad') {
     return pill('stuck-pill', state.live.alone ? 'No node answers' : 'No majority', since ? `stale since ${time(since)}` : `as ${node} has it`);
+  }
+  if (state.refusal !== null || phase === 'refused') {
+    return pill('refused', state.refusal === null ? 'Not allowed to watch' : 'Not signed in', '');
   }
   if (isOld()) {
     return pill('reconnecting', `From ${node}, which is cut off`, `state of ${duration(state.live.ageMillis)} ago`);
@@ -91,6 +97,7 @@ function warnings() {
   return [
     phase === 'reconnecting' && Date.now() - since > NEWS_MILLIS ? el.p({class: 'notice warn'}, `What is shown here is of ${time(since)}. ${why}.`) : null,
     phase === 'connecting' && why ? el.p({class: 'notice bad'}, why) : null,
+    phase === 'refused' && !lack('DISCOVER') ? el.p({class: 'notice info'}, why) : null,
     isOld() ? el.p({class: 'notice warn'}, `${node} has had no majority for ${duration(ageMillis)}: the others may know more.`) : null,
   ];
 }

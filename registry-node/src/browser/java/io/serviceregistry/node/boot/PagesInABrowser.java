@@ -210,6 +210,8 @@ class PagesInABrowser {
         awaitReady();
         Page page = chromium.open(nodes.http("n1") + "/ui/#/cluster/nobody");
         assertThat(tile(page, "Members")).containsText("3 of 3");
+        assertThat(tile(page, "Access")).containsText("open");
+        assertThat(page.locator(".caller")).hasCount(0);
         // What other tests have left in their namespace is no trouble of the nodes.
         page.evaluate("[...document.querySelectorAll('section > section')].filter(each =>"
                 + " /^Namespaces/.test(each.innerText)).forEach(each => each.hidden = true)");

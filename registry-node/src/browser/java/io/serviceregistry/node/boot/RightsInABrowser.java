@@ -1,0 +1,202 @@
+package io.serviceregistry.node.boot;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.AriaRole;
+import io.serviceregistry.node.config.NodeConfigLoader;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The pages of a closed registry. The page comes from n1 by IPv6. Its policy cannot name n2, which is at IPv6 too, so it has to go on with
+ * n3.
+ */
+@Tag("browser")
+class RightsInABrowser {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final List<String> HOSTS = List.of("[::1]", "[::1]", "127.0.0.1");
+    private static final String OPERATOR = "reg_root_" + "1".repeat(64);
+    private static final String READER = "reg_reader_" + "2".repeat(64);
+
+    private final List<Integer> ports = FreePorts.find(4 * HOSTS.size());
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<String> faults = new CopyOnWriteArrayList<>();
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void start() throws Exception {
+        assumeThat(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")))
+                .as("IPv6 on this machine")
+                .isNotNull();
+        PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE.toMillis());
+        Files.writeString(directory.resolve("operators"), "root " + hash(OPERATOR));
+        for (FutureTask<Node> start : List.of(launch("n1"), launch("n2"), launch("n3"))) {
+            nodes.add(start.get());
+        }
+        grant("pay*", hash(READER));
+        register("payments");
+        register("vault");
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::stop);
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void aCallerSeesWhatHisTokenAllowsAndIsToldWhatItDoesNot() throws Exception {
+        try (Chromium chromium = new Chromium()) {
+            Page page = chromium.open("http://" + address(0, 0) + "/ui/");
+            signsIn(page);
+            isToldWhatHeLacks(page);
+            followsHisRightsOnAnotherNode(page);
+            signsInByAFileAndOut(page);
+            assertThat(chromium.troubles()).allMatch(trouble -> trouble.startsWith("Failed to load resource"));
+        }
+    }
+
+    private static void signsIn(Page page) {
+        paste(page, "two words");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("That is no token");
+        paste(page, READER.replace('2', '3'));
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("Not allowed");
+        Chromium.picture(page, "sign-in");
+        paste(page, " Bearer " + READER + ' ');
+        assertThat(page.locator(".caller")).containsText("token:reader");
+        page.reload();
+        assertThat(page.locator(".tiles")).containsText("closed");
+        assertThat(page.locator("main")).containsText("token:reader has DISCOVER on pay* alone");
+        Chromium.picture(page, "closed");
+    }
+
+    private static void isToldWhatHeLacks(Page page) {
+        go(page, "services/default/vault");
+        assertThat(page.locator(".denied")).containsText("token:reader lacks DISCOVER on default/vault");
+        go(page, "services/other");
+        assertThat(page.locator(".denied")).containsText("DISCOVER on the services of namespace other");
+        go(page, "overrides");
+        assertThat(page.locator(".denied")).containsText("OPERATE");
+        Chromium.picture(page, "denied");
+        go(page, "events");
+        assertThat(page.locator("tbody")).containsText("payments");
+        go(page, "services/default/payments");
+        page.getByLabel("Override i1").click();
+        page.getByText("Set override").click();
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("OPERATE on default/payments");
+        Chromium.picture(page, "denied-change");
+    }
+
+    private void followsHisRightsOnAnotherNode(Page page) {
+        go(page, "services");
+        nodes.remove(0).stop();
+        assertThat(page.locator(".connection")).containsText("Live from n3");
+        register("payouts");
+        assertThat(page.locator("tbody th")).hasText(new String[] {"payments", "payouts"});
+        grant("vault", "");
+        assertThat(page.locator("tbody th")).hasText(new String[] {"vault"});
+        post("/v1/grants:revoke", "{\"who\": \"token:reader\"}");
+        assertThat(page.locator("h1")).hasText("Sign in");
+    }
+
+    private void signsInByAFileAndOut(Page page) throws Exception {
+        page.getByLabel("Or its file")
+                .setInputFiles(Files.writeString(directory.resolve("token"), "\ufeff" + OPERATOR + "\r\n", UTF_16LE));
+        assertThat(page.locator(".caller")).containsText("operator:root");
+        assertThat(page.locator("tbody tr")).hasCount(3);
+        page.locator(".caller button").click();
+        assertThat(page.locator("h1")).hasText("Sign in");
+        assertThat(page.evaluate("sessionStorage.length + localStorage.length + document.cookie.length"))
+                .isEqualTo(0);
+    }
+
+    private static void paste(Page page, String text) {
+        page.getByLabel("Token").fill(text);
+        page.keyboard().press("Enter");
+    }
+
+    private static void go(Page page, String route) {
+        page.evaluate("route => location.hash = '/' + route", route);
+    }
+
+    private void grant(String service, String hash) {
+        post("/v1/grants", """
+                {"who": "token:reader", "rules": [{"verbs": ["discover"], "service": "%s"}], "token_hash": "%s"}""".formatted(service, hash));
+    }
+
+    private void register(String service) {
+        post("/v1/namespaces/default/services/" + service + "/instances", """
+                {"instance": {"key": {"instance_id": "i1"}, "lease": {"no_ttl": true}}}""");
+    }
+
+    /** As the operator, once the cluster has a leader and the feature level of grants. */
+    private void post(String path, String body) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address(2, 0) + path))
+                .header("authorization", "Bearer " + OPERATOR)
+                .POST(BodyPublishers.ofString(body))
+                .build();
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            HttpResponse<String> answer = client.send(request, BodyHandlers.ofString());
+            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        });
+    }
+
+    /** On a thread of its own: the nodes of a new cluster wait for one another. */
+    private FutureTask<Node> launch(String id) {
+        String yaml = """
+                cluster: {id: test, members: [%s, %s, %s]}
+                node: {id: %s, data-dir: "%s"}
+                auth: {mode: closed, operators: "%s"}
+                stop: {drain: 100ms, leadership: 500ms}
+                """.formatted(
+                        member(0), member(1), member(2), id, directory.resolve(id), directory.resolve("operators"));
+        FutureTask<Node> start = new FutureTask<>(
+                () -> Node.start(NodeConfigLoader.parse(yaml, Map.of()), (kind, what, cause) -> faults.add(what)));
+        new Thread(start).start();
+        return start;
+    }
+
+    private String member(int node) {
+        return "{id: n%d, http: '%s', grpc: '%s', peer: '%s', raft: '%s'}"
+                .formatted(node + 1, address(node, 0), address(node, 1), address(node, 2), address(node, 3));
+    }
+
+    private String address(int node, int port) {
+        return HOSTS.get(node) + ':' + ports.get(4 * node + port);
+    }
+
+    private static String hash(String token) throws Exception {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8)));
+    }
+}
