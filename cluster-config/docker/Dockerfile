@@ -7,7 +7,7 @@
 # `mvn -Dquick package` has left in the checkout; BUILD_IMAGE may then be the runtime image, and nothing is downloaded.
 # One way for both, since the engine's old builder runs through all stages, needed or not.
 
-# Debian or Ubuntu with a JRE of release 17 or later on the PATH; the scripts need bash.
+# Debian or Ubuntu with a JRE of release 17 or later on the PATH; the scripts need bash, and openssl where TLS is required.
 ARG JRE_IMAGE=eclipse-temurin:25-jre
 # Any JDK of release 17 or later with Maven: the class files are for 17 all the same.
 ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-25
