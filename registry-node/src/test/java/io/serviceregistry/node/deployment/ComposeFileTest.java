@@ -1,10 +1,12 @@
 package io.serviceregistry.node.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.NodeConfigLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,9 +22,8 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /** The containers of docker-compose.yml are the nodes of the configurations that they are given. */
 class ComposeFileTest {
-    // Of a file whose merge keys are not read by Jackson.
-    private final Map<String, Object> compose =
-            new Yaml(new SafeConstructor(new LoaderOptions())).load(Deployment.text("docker-compose.yml"));
+    private final Map<String, Object> compose = read("docker-compose.yml");
+    private final Map<String, Object> secure = read("cluster-config/docker/compose-secure.yml");
 
     @ParameterizedTest
     @ValueSource(strings = {"three", "five"})
@@ -103,6 +104,42 @@ class ComposeFileTest {
         assertThat(List.of("ready", "prepare"))
                 .allSatisfy(script -> assertThat(Deployment.file("cluster-config/docker/bin/" + script))
                         .matches(Files::isExecutable));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2", "n3", "n4", "n5"})
+    void aSecureNodeIsClosedRequiresTlsAndSeesItsOwnKeyAlone(String id) {
+        Map<String, Object> services = section(secure, "services");
+        Map<String, String> environment = new HashMap<>(Map.of("REGISTRY_NODE_ID", id));
+        section(section(services, id), "environment").forEach((name, value) -> environment.put(name, value.toString()));
+        NodeConfig node = NodeConfigLoader.parse(Deployment.text("cluster-config/docker/five.yaml"), environment);
+
+        assertThat(Deployment.secretsOfClosed(node)).extracting(Path::getParent).containsOnly(Path.of("/run/registry"));
+        assertThat(section(services, id)).containsEntry("volumes", List.of(id + "-secrets:/run/registry:ro"));
+        assertThat(section(services, "secrets").get("volumes"))
+                .asInstanceOf(LIST)
+                .contains(id + "-secrets:/for/" + id);
+    }
+
+    @Test
+    void secretsGetIntoNoCommitAndNoImage() {
+        assertThat(Deployment.text(".gitignore").lines()).contains(".secrets/");
+        assertThat(Deployment.text(".dockerignore").lines()).contains(".secrets");
+    }
+
+    /** Prometheus cannot lay one file over another. */
+    @Test
+    void theSecurePrometheusDiffersInTlsAndItsTokenAlone() {
+        String plain = Deployment.text("cluster-config/prometheus/prometheus-compose.yml");
+        String closed = Deployment.text("cluster-config/prometheus/prometheus-compose-secure.yml");
+
+        assertThat(closed.replaceAll("(?m)^(#| +(scheme|tls_config|authorization):).*\n", ""))
+                .isEqualTo(plain.replaceAll("(?m)^#.*\n", "").replace("http://", "https://"));
+    }
+
+    /** Not by Jackson, which does not read merge keys. */
+    private static Map<String, Object> read(String file) {
+        return new Yaml(new SafeConstructor(new LoaderOptions())).load(Deployment.text(file));
     }
 
     private static boolean isOfThree(Member member) {

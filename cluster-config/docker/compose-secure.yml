@@ -1,0 +1,70 @@
+# Over docker-compose.yml: TLS is required, and callers need rights. secure.env names both files; docs/deploy.md says how to
+# fill .secrets. Paths begin at the checkout.
+
+x-node: &node
+  depends_on: &after-secrets
+    secrets: { condition: service_completed_successfully }
+  environment:
+    REGISTRY_TLS_MODE: required
+    REGISTRY_TLS_CERT: /run/registry/node.pem
+    REGISTRY_TLS_KEY: /run/registry/node.key
+    REGISTRY_TLS_CA: /run/registry/ca.pem
+    REGISTRY_AUTH_MODE: closed
+    REGISTRY_AUTH_OPERATORS: /run/registry/operators
+    # For registryctl in the container. Who may run it there can read the node's key and data anyway.
+    REGISTRY_CA: /run/registry/ca.pem
+    REGISTRY_TOKEN_FILE: /run/registry/admin.token
+
+x-example: &example
+  environment:
+    REGISTRY_CA: /run/registry/ca.pem
+    REGISTRY_TOKEN_FILE: /run/registry/demo.token
+  volumes: ["demo-secrets:/run/registry:ro"]
+
+services:
+  # Runs at each `up`, and ends. No other container sees the CA's key, or the key of another node.
+  secrets:
+    # The base image: Compose 1 would look for the nodes' image before it has built it.
+    image: ${JRE_IMAGE:-eclipse-temurin:25-jre}
+    entrypoint: [bash, /hand-out]
+    user: "0"
+    read_only: true
+    network_mode: none
+    cap_drop: [ALL]
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
+    security_opt: ["no-new-privileges:true"]
+    volumes:
+      - ./cluster-config/docker/hand-out:/hand-out:ro
+      - ./.secrets:/secrets:ro
+      - n1-secrets:/for/n1
+      - n2-secrets:/for/n2
+      - n3-secrets:/for/n3
+      - n4-secrets:/for/n4
+      - n5-secrets:/for/n5
+      - demo-secrets:/for/demo
+      - prometheus-secrets:/for/prometheus
+
+  n1: { <<: *node, volumes: ["n1-secrets:/run/registry:ro"] }
+  n2: { <<: *node, volumes: ["n2-secrets:/run/registry:ro"] }
+  n3: { <<: *node, volumes: ["n3-secrets:/run/registry:ro"] }
+  n4: { <<: *node, volumes: ["n4-secrets:/run/registry:ro"] }
+  n5: { <<: *node, volumes: ["n5-secrets:/run/registry:ro"] }
+
+  payment-1: *example
+  payment-2: *example
+  order: *example
+
+  prometheus:
+    depends_on: *after-secrets
+    volumes:
+      - ./cluster-config/prometheus/prometheus-compose-secure.yml:/etc/prometheus/prometheus.yml:ro
+      - prometheus-secrets:/run/registry:ro
+
+volumes:
+  n1-secrets:
+  n2-secrets:
+  n3-secrets:
+  n4-secrets:
+  n5-secrets:
+  demo-secrets:
+  prometheus-secrets:
