@@ -203,7 +203,7 @@ spec:
   selector:
     matchLabels: { app.kubernetes.io/name: service-registry }
 ---
-# There is no authentication yet: whoever reaches raft or peer may write anything into the log. Only nodes do.
+# Without TLS whoever reaches raft or peer may write anything into the log. Only nodes do.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -14,24 +14,29 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeProjection;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.NodeConfigLoader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -49,6 +54,8 @@ class KubernetesManifestsTest {
     private static final ObjectMapper STRICT = new ObjectMapper().setAnnotationIntrospector(new NoCatchAll());
 
     private final Map<String, HasMetadata> manifests = read(Deployment.text("cluster-config/kubernetes/registry.yaml"));
+    private final Map<String, HasMetadata> patches =
+            read(Deployment.text("cluster-config/kubernetes/secure/patch.yaml"));
     private final StatefulSet set = manifest("StatefulSet/registry", StatefulSet.class);
     private final PodSpec pod = set.getSpec().getTemplate().getSpec();
     private final Container container = pod.getContainers().get(0);
@@ -219,6 +226,65 @@ class KubernetesManifestsTest {
         assertThat(container.getSecurityContext().getAllowPrivilegeEscalation()).isFalse();
         assertThat(container.getSecurityContext().getCapabilities().getDrop()).containsExactly("ALL");
         assertThat(pod.getEnableServiceLinks()).isFalse();
+    }
+
+    @Test
+    void theOverlayPatchesWhatIsThereAndProbesByHttps() {
+        Container patched = securePod().getContainers().get(0);
+
+        assertThat(Deployment.text("cluster-config/kubernetes/kustomization.yaml"))
+                .contains("[registry.yaml]", "path: secure/patch.yaml");
+        assertThat(manifests.keySet()).containsAll(patches.keySet());
+        assertThat(patched.getName()).isEqualTo(container.getName());
+        assertThat(List.of(patched.getReadinessProbe(), patched.getLivenessProbe(), patched.getStartupProbe()))
+                .extracting(probe -> probe.getHttpGet().getScheme())
+                .containsOnly("HTTPS");
+    }
+
+    @Test
+    void withTheOverlayEachNodeFindsItsSecretsWhereRenewalsArrive() {
+        VolumeMount mount = securePod().getContainers().get(0).getVolumeMounts().get(0);
+        Volume volume = securePod().getVolumes().get(0);
+        Map<Path, String> files = new HashMap<>();
+        for (VolumeProjection source : volume.getProjected().getSources()) {
+            for (KeyToPath item : source.getSecret().getItems()) {
+                files.put(
+                        Path.of(mount.getMountPath(), item.getPath()),
+                        source.getSecret().getName() + ' ' + item.getKey());
+            }
+        }
+
+        assertThat(mount.getName()).isEqualTo(volume.getName());
+        assertThat(mount.getSubPath()).isNull();
+        assertThat(mount.getSubPathExpr()).isNull();
+        assertThat(volume.getProjected().getDefaultMode()).isEqualTo(0440);
+        assertThat(pod.getSecurityContext().getFsGroup()).isNotNull();
+        assertThat(nodes)
+                .extracting(node -> node.self().id())
+                .allSatisfy(id -> assertThat(Deployment.secretsOfClosed(secureNode(id)))
+                        .map(files::get)
+                        .containsExactly(id + " node.pem", id + " node.key", id + " ca.pem", "operators operators"));
+    }
+
+    /** With the variables as the kubelet expands them: each by those before it. */
+    private NodeConfig secureNode(String id) {
+        List<EnvVar> variables = securePod().getContainers().get(0).getEnv();
+        assertThat(variables).startsWith(variable("REGISTRY_NODE_ID"));
+        return NodeConfigLoader.parse(
+                nodeYaml,
+                variables.stream()
+                        .collect(Collectors.toMap(
+                                EnvVar::getName,
+                                each -> each.getValue() == null
+                                        ? id
+                                        : each.getValue().replace("$(REGISTRY_NODE_ID)", id))));
+    }
+
+    private PodSpec securePod() {
+        return ((StatefulSet) Objects.requireNonNull(patches.get("StatefulSet/registry")))
+                .getSpec()
+                .getTemplate()
+                .getSpec();
     }
 
     private Map<String, Integer> ports(String service) {

@@ -1,0 +1,73 @@
+# What ../kustomization.yaml changes in ../registry.yaml.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: registry
+  namespace: service-registry
+spec:
+  template:
+    metadata:
+      annotations:
+        prometheus.io/scheme: https
+    spec:
+      containers:
+        - name: node
+          env:
+            # Once more: $(...) sees earlier variables alone, and Kustomize puts those of a patch first.
+            - name: REGISTRY_NODE_ID
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - { name: REGISTRY_TLS_MODE, value: required }
+            - { name: REGISTRY_TLS_CERT, value: /run/registry/$(REGISTRY_NODE_ID)/node.pem }
+            - { name: REGISTRY_TLS_KEY, value: /run/registry/$(REGISTRY_NODE_ID)/node.key }
+            - { name: REGISTRY_TLS_CA, value: /run/registry/$(REGISTRY_NODE_ID)/ca.pem }
+            - { name: REGISTRY_AUTH_MODE, value: closed }
+            - { name: REGISTRY_AUTH_OPERATORS, value: /run/registry/operators }
+            # For registryctl, by a name that the certificate has. No token is kept in the cluster.
+            - { name: REGISTRY_CA, value: /run/registry/$(REGISTRY_NODE_ID)/ca.pem }
+            - { name: REGISTRY_ADDRESSES, value: "$(REGISTRY_NODE_ID).registry-nodes.service-registry.svc:7401" }
+          # The kubelet takes any certificate, and probes need no token.
+          startupProbe: { httpGet: { scheme: HTTPS } }
+          livenessProbe: { httpGet: { scheme: HTTPS } }
+          readinessProbe: { httpGet: { scheme: HTTPS } }
+          volumeMounts:
+            # No subPath, which never gets a renewed secret. The price: the pods of a set see each other's keys.
+            - { name: secrets, mountPath: /run/registry, readOnly: true }
+      volumes:
+        - name: secrets
+          projected:
+            # 0440: the files belong to root and to the pod's fsGroup.
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: operators
+                  items:
+                    - { key: operators, path: operators }
+              - secret:
+                  name: registry-0
+                  items:
+                    - { key: node.pem, path: registry-0/node.pem }
+                    - { key: node.key, path: registry-0/node.key }
+                    - { key: ca.pem, path: registry-0/ca.pem }
+              - secret:
+                  name: registry-1
+                  items:
+                    - { key: node.pem, path: registry-1/node.pem }
+                    - { key: node.key, path: registry-1/node.key }
+                    - { key: ca.pem, path: registry-1/ca.pem }
+              - secret:
+                  name: registry-2
+                  items:
+                    - { key: node.pem, path: registry-2/node.pem }
+                    - { key: node.key, path: registry-2/node.key }
+                    - { key: ca.pem, path: registry-2/ca.pem }
+---
+# Gateways and meshes would speak plaintext to a port of kubernetes.io/h2c, or of the name http.
+apiVersion: v1
+kind: Service
+metadata:
+  name: registry
+  namespace: service-registry
+spec:
+  ports:
+    - { port: 7401, appProtocol: https }
+    - { port: 7501, appProtocol: https }
