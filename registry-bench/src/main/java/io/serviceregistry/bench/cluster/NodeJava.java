@@ -52,6 +52,10 @@ public record NodeJava(Path javaHome, String classPath, String mainClass, List<S
         List<String> command = new ArrayList<>();
         command.add(javaHome.resolve("bin").resolve("java").toString());
         command.addAll(flags);
+        String classes = System.getProperty("registry-bench.node-classes", ""); // by the script, for fault runs
+        if (!classes.isEmpty()) {
+            command.addAll(List.of("-XX:SharedArchiveFile=" + classes, "-Xlog:cds*=off"));
+        }
         // Without it Ratis' own Netty hoards direct memory for each of its threads.
         command.add("-Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false");
         // From Java 24 on, Netty's use of both is reported at every start unless it is allowed. Java 17 takes the flags
