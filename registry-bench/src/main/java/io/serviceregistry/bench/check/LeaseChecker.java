@@ -116,7 +116,7 @@ public final class LeaseChecker implements MergedLog.Visitor {
                             effect.changes().get(0).name().toString(),
                             command.getRegister().getSpec().getTtlMillis(),
                             nowMillis));
-        } else if (command.hasRenew()) {
+        } else if (effect.outcome().hasRenewed()) {
             long leaseId = 0;
             for (long delta : command.getRenew().getLeaseIdDeltasList()) {
                 leaseId += delta;

@@ -91,6 +91,7 @@ public final class Model {
         int required = switch (command.getCommandCase()) {
             case SET_WIDE_OVERRIDE, CLEAR_WIDE_OVERRIDE -> WIDE_OVERRIDES_LEVEL;
             case SET_GRANT, REVOKE_GRANT, SET_CLOSED -> RIGHTS_LEVEL;
+            case RENEW -> command.getRenew().getRightsBefore() == 0 ? State.FIRST_LEVEL : RIGHTS_LEVEL;
             default -> State.FIRST_LEVEL;
         };
         if (required > state.level) {

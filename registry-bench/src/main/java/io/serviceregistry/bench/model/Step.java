@@ -196,6 +196,9 @@ final class Step {
     }
 
     private Outcome renew(RenewLeases command) {
+        if (command.getRightsBefore() != 0 && state.access.getRevision() >= command.getRightsBefore()) {
+            return Refusals.refused(ErrorReason.ERROR_REASON_PERMISSION_CHANGED);
+        }
         Renewed.Builder renewed = Renewed.newBuilder();
         long leaseId = 0;
         for (long delta : command.getLeaseIdDeltasList()) {

@@ -48,6 +48,7 @@ class GrantsAgreeWithNodeTest {
                 .contains(
                         ErrorReason.ERROR_REASON_UNAUTHENTICATED,
                         ErrorReason.ERROR_REASON_PERMISSION_DENIED,
+                        ErrorReason.ERROR_REASON_PERMISSION_CHANGED,
                         ErrorReason.ERROR_REASON_GRANT_NOT_FOUND,
                         ErrorReason.ERROR_REASON_TOKEN_EXISTS);
     }
@@ -106,6 +107,9 @@ class GrantsAgreeWithNodeTest {
             default -> grant(added.getSetGrantBuilder(), model);
         }
         for (LoggedCommand.Builder command : entry.getCommandsBuilderList()) {
+            if (command.hasRenew() && random.nextBoolean()) {
+                command.getRenewBuilder().setRightsBefore(random.nextInt(30));
+            }
             if (random.nextInt(4) != 0) {
                 command.getCallerBuilder().addNames(random.nextBoolean() ? NAMES.get(0) : any(NAMES));
             }
