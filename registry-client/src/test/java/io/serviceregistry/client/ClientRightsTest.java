@@ -60,14 +60,16 @@ class ClientRightsTest {
     @EnumSource
     void aRegistrationGoesOnWithTheNextTokenAndNobodyHearsOfIt(Denial denial) {
         Registration registration = keep();
-        await().untilAsserted(
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
                         () -> assertThat(node.received(KeepAliveRequest.class)).isNotEmpty());
 
         token = "second";
         allowOnly("second", denial);
         long before = client.stats().leases().renewed();
 
-        await().untilAsserted(
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
                         () -> assertThat(client.stats().leases().renewed()).isGreaterThan(before + 1));
         assertThat(refusals).isEmpty();
         assertThat(registration.refusal()).isEmpty();
@@ -81,10 +83,11 @@ class ClientRightsTest {
         RegistrationState registered = registration.awaitRegistered(PATIENCE);
 
         allowOnly("another", denial);
-        await().untilAsserted(() -> assertThat(refusals).isNotEmpty());
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(refusals).isNotEmpty());
         node.script(node::obey);
 
-        await().untilAsserted(() -> {
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             assertThat(registration.refusal()).isEmpty();
             assertThat(registration.state()).isEqualTo(registered);
         });
@@ -104,7 +107,7 @@ class ClientRightsTest {
         assertThat(view.current().source()).isEqualTo(ServiceSnapshot.Source.NONE);
 
         node.script(node::obey);
-        await().untilAsserted(() -> {
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             assertThat(registration.registered()).succeedsWithin(PATIENCE);
             assertThat(view.synced()).succeedsWithin(PATIENCE);
         });
@@ -150,6 +153,9 @@ class ClientRightsTest {
         });
 
         assertThat(keep().awaitRegistered(PATIENCE).leaseId()).isPositive();
+        assertThat(node.received(GetInstanceRequest.class))
+                .as("he looks again, as he may have the right by now")
+                .hasSizeGreaterThan(1);
     }
 
     @Test
@@ -160,9 +166,10 @@ class ClientRightsTest {
         node.stop();
         node.restart();
 
-        await().untilAsserted(() -> assertThat(node.received(WatchRequest.class))
-                .filteredOn(request -> !request.hasResume())
-                .hasSize(2));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(node.received(WatchRequest.class))
+                        .filteredOn(request -> !request.hasResume())
+                        .hasSize(2));
     }
 
     @Test

@@ -76,8 +76,8 @@ public final class KeptRegistration implements LeaseHolder {
     private long leaseId; // the last lease granted; 0 before
     private long revision; // at which it was granted
     private boolean held;
-    private boolean
-            blind; // it may not look who holds the instance: that may be its own lost registration, which lapses
+    /** The forgotten registration that may hold the instance, while this caller is not allowed to look. */
+    private @Nullable PendingRegister unseen;
 
     public KeptRegistration(InstanceSpec spec, RegistrationOptions options, Environment env) {
         this.env = env;
@@ -251,7 +251,7 @@ public final class KeptRegistration implements LeaseHolder {
         failure = null;
         era.worked();
         held = true;
-        blind = false;
+        unseen = null;
         leaseId = newLeaseId;
         revision = atRevision;
         log.info("Registered {} with lease {} at revision {}", asked.spec.key(), leaseId, revision);
@@ -273,7 +273,8 @@ public final class KeptRegistration implements LeaseHolder {
             refused(refusal);
         }
         asked.maybeApplied |= error.outcome() == Outcome.INDETERMINATE;
-        boolean taken = error instanceof InstanceExistsException && !blind;
+        PendingRegister lost = error instanceof InstanceExistsException ? unseen : null;
+        boolean taken = error instanceof InstanceExistsException && lost == null;
         if (error instanceof LeaseReplacedException || (taken && asked.reclaiming)) {
             env.calls().answered(asked.id());
             fence();
@@ -295,19 +296,20 @@ public final class KeptRegistration implements LeaseHolder {
             } else {
                 // Full, forbidden, no leader: the world may change, and a healthy process must not stay out of it.
                 log.info("Not registered {}: {}", asked.spec.key(), error.getMessage());
-                era.retry(error, () -> begin(asked.condition, asked.reclaiming));
+                era.retry(error, lost != null ? () -> reclaim(lost) : () -> begin(asked.condition, asked.reclaiming));
             }
         }
     }
 
     /** The outcome of a registration is forgotten: looks who holds the instance now. */
     private void reclaim(PendingRegister lost) {
+        unseen = null;
         GetInstanceRequest who = GetInstanceRequest.newBuilder()
                 .setKey(lost.request.getInstance().getKey())
                 .build();
         era.during(env.calls().getInstance(who), answer -> reclaimed(lost, answer.getInstance()), error -> {
-            blind = error instanceof AccessRefusedException;
-            if (error instanceof InstanceNotFoundException || blind) {
+            unseen = error instanceof AccessRefusedException ? lost : null;
+            if (error instanceof InstanceNotFoundException || unseen != null) {
                 reclaimed(lost, null);
             } else {
                 era.retry(() -> reclaim(lost));
