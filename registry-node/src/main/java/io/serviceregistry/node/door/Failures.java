@@ -157,7 +157,7 @@ public final class Failures {
     private static ErrorReason plainReason(Throwable cause) {
         if (cause instanceof NotServingException notServing) {
             return switch (notServing.reason()) {
-                case NOT_READY -> ErrorReason.ERROR_REASON_NOT_READY;
+                case NOT_READY, CANNOT_TELL -> ErrorReason.ERROR_REASON_NOT_READY;
                 case STATE_DIVERGED -> ErrorReason.ERROR_REASON_STATE_DIVERGED;
                 case STOPPING -> ErrorReason.ERROR_REASON_STOPPING;
             };

@@ -7,8 +7,10 @@ import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.HeaderMapper;
 import io.serviceregistry.node.service.DeniedException;
 import io.serviceregistry.node.service.InvalidFieldException;
+import io.serviceregistry.node.service.NotServingException;
 import io.serviceregistry.node.service.Registrations;
 import io.serviceregistry.node.service.Registrations.Renewed;
+import io.serviceregistry.node.service.TooManyWaitingException;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
 import java.util.ArrayDeque;
@@ -139,15 +141,22 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
         }
     }
 
+    /** A stream cannot show another token, so its caller needs a new one. Only callers in doubt meet a bound of those who wait. */
+    private static boolean isOfItsCredentials(RuntimeException failure) {
+        return (failure instanceof DeniedException denied && denied.reason() == DeniedException.Reason.UNAUTHENTICATED)
+                || (failure instanceof NotServingException unknown
+                        && unknown.reason() == NotServingException.Reason.CANNOT_TELL)
+                || failure instanceof TooManyWaitingException;
+    }
+
     private KeepAliveResponse response(
             KeepAliveRequest request, long[] leaseIds, @Nullable Renewed renewed, @Nullable Throwable failure) {
         KeepAliveResponse.Builder response =
                 KeepAliveResponse.newBuilder().setCorrelationId(request.getCorrelationId());
         if (renewed == null) {
             Throwable thrown = failure == null ? new IllegalStateException("neither renewed nor failed") : failure;
-            if (Failures.cause(thrown) instanceof DeniedException denied
-                    && denied.reason() == DeniedException.Reason.UNAUTHENTICATED) {
-                endAfterAnswers(denied); // a stream cannot show another token
+            if (Failures.cause(thrown) instanceof RuntimeException cause && isOfItsCredentials(cause)) {
+                endAfterAnswers(cause);
             }
             return response.setError(UnaryCall.reason(thrown)).build();
         }

@@ -79,7 +79,7 @@ record Pass(Caller caller, Action action, Proof proof, List<Need> needs, Auth au
             return DeniedException.wrongToken(identity());
         }
         return flaw.ofThisNode()
-                ? new NotServingException(NotServingException.Reason.NOT_READY, flaw.why())
+                ? new NotServingException(NotServingException.Reason.CANNOT_TELL, flaw.why())
                 : DeniedException.unproved(identity(), flaw.why());
     }
 }

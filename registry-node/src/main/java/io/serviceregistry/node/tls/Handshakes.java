@@ -52,8 +52,8 @@ public final class Handshakes {
     }
 
     /**
-     * When a connection is to end whose certificate names its caller: shortly before that expires, so that he comes back with the renewed one
-     * and is never refused. Who comes back with the same one keeps it to its end, and has a second to be told.
+     * When a connection is to end whose certificate names its caller: shortly before that expires, so that his next calls come with the renewed
+     * one. Streams go on until it has expired. Who comes back with the same one keeps it to its end, and has a second to be told.
      */
     public Optional<Duration> findLifetime(SSLSession session) {
         return ClientCertificate.of(session).map(certificate -> {

@@ -10,6 +10,7 @@ import io.serviceregistry.node.door.HeaderMapper;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.service.FixedConsensus;
+import io.serviceregistry.node.service.NotServingException;
 import io.serviceregistry.node.service.RecordingWrites;
 import io.serviceregistry.node.service.Registrations;
 import io.serviceregistry.node.service.RequestIdentity;
@@ -63,6 +64,16 @@ class KeepAliveStreamTest {
                         renewal(12, RenewalStatus.RENEWAL_STATUS_RECOVERED),
                         renewal(11, RenewalStatus.RENEWAL_STATUS_REPLACED));
         assertThat(caller.responses.get(0).getHeader().getLogIndex()).isEqualTo(9);
+    }
+
+    @Test
+    void itEndsWhenItsCredentialsCannotBeJudged() {
+        ask(1, 11);
+        renewals.get(0)
+                .completeExceptionally(new NotServingException(NotServingException.Reason.CANNOT_TELL, "no such key"));
+
+        assertThat(caller.responses).hasSize(1);
+        assertThat(caller.error).hasMessageContaining("no such key");
     }
 
     @Test
