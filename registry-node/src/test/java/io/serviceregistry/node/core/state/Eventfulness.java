@@ -45,7 +45,14 @@ final class Eventfulness {
                         Rejection.TOO_MANY_INSTANCES,
                         Rejection.TOO_MANY_OVERRIDES,
                         Rejection.FEATURE_LEVEL_TOO_LOW,
-                        Rejection.TOO_MANY_REQUESTS_REMEMBERED)));
+                        Rejection.TOO_MANY_REQUESTS_REMEMBERED,
+                        // Random logs with callers are in GrantsAgreeWithNodeTest.
+                        Rejection.UNAUTHENTICATED,
+                        Rejection.PERMISSION_DENIED,
+                        Rejection.PERMISSION_CHANGED,
+                        Rejection.GRANT_NOT_FOUND,
+                        Rejection.TOKEN_EXISTS,
+                        Rejection.TOO_MANY_GRANTS)));
         assertThat(holds).contains(0).anyMatch(count -> count > 0);
         assertThat(verdicts).containsExactlyInAnyOrder(Agreement.Verdict.values());
         assertThat(repeated).isPositive();

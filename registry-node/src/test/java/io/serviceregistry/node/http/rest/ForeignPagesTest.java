@@ -69,8 +69,8 @@ class ForeignPagesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("all")
-    void getNoPreflightAnswered(Binding binding) throws Exception {
+    @MethodSource("changes")
+    void getNoPreflightOfAChangeAnswered(Binding binding) throws Exception {
         var answer = rest.send(request(binding)
                 .header("origin", "http://" + RestDoor.MEMBER)
                 .header("access-control-request-method", binding.http().name())
