@@ -34,7 +34,7 @@ final class OwnerOnly {
     static void restrictTree(Path tree) {
         try (Stream<Path> paths = Files.walk(tree)) {
             for (Path path : paths.filter(each -> !Files.isSymbolicLink(each)).toList()) {
-                restrict(path);
+                restrictIfOwn(path);
             }
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("The rights of {} stay as they are: {}", tree, e.toString());
@@ -46,9 +46,17 @@ final class OwnerOnly {
         if (hasRights(file) && Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE)));
         } else if (Files.isRegularFile(file)) {
-            restrict(file);
+            restrictIfOwn(file);
         }
         return Files.newOutputStream(file);
+    }
+
+    private static void restrictIfOwn(Path path) {
+        try {
+            restrict(path);
+        } catch (IOException e) {
+            LOG.warn("The rights of {} stay as they are: {}", path, e.toString());
+        }
     }
 
     private static boolean hasRights(Path path) {
