@@ -113,8 +113,8 @@ limits:
   max-request-size: 1MB              # 16KB..1MB
   # The most calls and streams that one connection may have open.
   max-calls-per-connection: 1000     # 1..1000000
-  # Of clients, by gRPC and HTTP together. A node takes fewer if its heap or its limit of open files is too small.
-  max-connections: 100000            # 1..10000000
+  # Of clients, by gRPC and HTTP together. 0 means as many as fit into the heap. The limit of open files bounds it too.
+  max-connections: 0                 # 0..10000000
   # Never more than nine tenths of all. Behind a proxy all clients have one address.
   max-connections-per-address: 100000  # 1..10000000
 

@@ -754,6 +754,22 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
+  - name: connections run out
+    interval: 1m
+    input_series:
+      - series: 'registry_port_connections{job="registry", instance="n1", port="clients"}'
+        values: '60 60 70x10'
+      - series: 'registry_port_capacity{job="registry", instance="n1", port="clients"}'
+        values: '100x12'
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="RegistryConnectionsRunOut"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RegistryConnectionsRunOut", alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{instance="n1"}', value: 1 }
+
   - name: a certificate comes to its end
     interval: 1m
     input_series:

@@ -88,6 +88,15 @@ groups:
           summary: The certificate of {{ $labels.instance }} ends within 14 days
           description: See "Renew" in docs/security.md.
 
+      - alert: RegistryConnectionsRunOut
+        # Of three nodes, two must be able to take the clients of the third.
+        expr: registry_port_connections / registry_port_capacity > 0.66
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Two thirds of the connections of {{ $labels.instance }} are taken
+          description: See "Connections" in docs/sizing.md.
+
       - alert: RegistryStateDiverged
         expr: registry_agreement_diverged == 1
         labels: { severity: critical }

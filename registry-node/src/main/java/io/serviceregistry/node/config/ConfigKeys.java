@@ -69,7 +69,7 @@ final class ConfigKeys {
         keys.put("limits.lane-size", "32MB");
         keys.put("limits.max-request-size", "1MB");
         keys.put("limits.max-calls-per-connection", "1000");
-        keys.put("limits.max-connections", "100000");
+        keys.put("limits.max-connections", "0");
         keys.put("limits.max-connections-per-address", "100000");
         keys.put("tls.mode", "off");
         keys.put(TlsConfig.CERT, "");

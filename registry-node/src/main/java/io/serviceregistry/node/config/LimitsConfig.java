@@ -29,7 +29,7 @@ public record LimitsConfig(
         // A request is one command, and a command must fit into one entry of 1 MB with room for what surrounds it.
         Range.checkSize("limits.max-request-size", maxRequestBytes, "16KB", "1MB");
         Range.check("limits.max-calls-per-connection", maxCallsPerConnection, 1, 1_000_000);
-        Range.check("limits.max-connections", maxConnections, 1, 10_000_000);
+        Range.check("limits.max-connections", maxConnections, 0, 10_000_000);
         Range.check("limits.max-connections-per-address", maxConnectionsPerAddress, 1, 10_000_000);
     }
 }

@@ -44,6 +44,8 @@ public record PortLimits(
     /** Above the longest that a call of any HTTP route may take by itself: the library has one time for request and answer. */
     private static final Duration REQUEST_TIME = Duration.ofSeconds(30);
 
+    private static final Duration PING_TIME = Duration.ofSeconds(10);
+
     /**
      * Longer than any load balancer keeps a connection that it may use again: 60 seconds are usual, ten minutes the most that is known, of
      * Google's. One that the server closed first fails the request that is sent over it at that moment.
@@ -69,7 +71,7 @@ public record PortLimits(
     public static final PortLimits OF_NODES =
             new PortLimits(256, 128, 128, 10_000, LEAST_RESETS, 0, HANDSHAKE_TIME, REQUEST_TIME, Duration.ofHours(1));
 
-    /** Of {@code grpc} and {@code http} together: as configured, unless this process has too few files or too little heap for that. */
+    /** Of {@code grpc} and {@code http} together: as configured, or as fit into the heap; never more than this process has files for. */
     public static PortLimits ofClients(NodeConfig config) {
         long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
@@ -84,10 +86,10 @@ public record PortLimits(
     static PortLimits ofClients(LimitsConfig config, TlsMode mode, long files, long heapBytes) {
         long heapOfEach = HEAP_PER_CONNECTION * (mode.takesTls() ? 2L : 1L);
         long free = files - Math.min(RESERVED_FILES, files / 2) - SPARE_FILES;
-        int fitting = (int) Math.max(
-                SEATS_PER_HANDSHAKE,
-                Math.min(free * SEATS_PER_HANDSHAKE / (SEATS_PER_HANDSHAKE + 1), heapBytes / heapOfEach));
-        int connections = Math.min(config.maxConnections(), fitting);
+        long wanted = Math.max(config.maxConnections(), heapBytes / heapOfEach);
+        int fitting = (int)
+                Math.max(SEATS_PER_HANDSHAKE, Math.min(free * SEATS_PER_HANDSHAKE / (SEATS_PER_HANDSHAKE + 1), wanted));
+        int connections = config.maxConnections() == 0 ? fitting : Math.min(config.maxConnections(), fitting);
         // One address may be a proxy before a whole fleet, or a client that leaks: a tenth stays for the others.
         int perAddress = Math.min(config.maxConnectionsPerAddress(), connections - connections / 10);
         int calls = config.maxCallsPerConnection();
@@ -105,7 +107,7 @@ public record PortLimits(
 
     /** For the answer to a ping. */
     public Duration pingTime() {
-        return requestTime.dividedBy(3);
+        return requestTime.compareTo(PING_TIME) < 0 ? requestTime : PING_TIME;
     }
 
     /** The most sockets that are open, in whichever state. */

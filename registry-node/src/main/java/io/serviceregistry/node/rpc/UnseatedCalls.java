@@ -4,7 +4,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.service.NotServingException;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -21,7 +23,9 @@ final class UnseatedCalls implements ServerInterceptor {
         if (refusal.isEmpty()) {
             return next.startCall(call, headers);
         }
-        call.close(Status.UNAVAILABLE.withDescription(refusal.get()), new Metadata());
+        StatusRuntimeException full = StatusMapper.toStatus(
+                new NotServingException(NotServingException.Reason.NOT_READY, refusal.get()), Failures.Kind.WRITE);
+        call.close(full.getStatus(), full.getTrailers());
         return new ServerCall.Listener<>() {};
     }
 }

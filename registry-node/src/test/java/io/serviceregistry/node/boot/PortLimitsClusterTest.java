@@ -276,7 +276,7 @@ class PortLimitsClusterTest {
 
     private static void assertClientsAreTold(String why) throws IOException {
         assertThatThrownBy(() -> node.call(Port.GRPC, new byte[0], "identity"))
-                .hasMessageStartingWith("UNAVAILABLE: " + why);
+                .hasMessageStartingWith("UNAVAILABLE: NOT_READY: " + why);
         assertThat(node.get("/v1/namespaces")).contains(" 503 ", "OVERLOADED", why);
     }
 

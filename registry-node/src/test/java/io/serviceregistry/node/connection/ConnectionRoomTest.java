@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConnectionRoomTest {
     private static final Duration TIME = Duration.ofSeconds(20);
     private static final PortLimits LIMITS = new PortLimits(3, 2, 4, 1, 1, 1, TIME, TIME, TIME);
-    private static final LimitsConfig DEFAULTS = new LimitsConfig(1, 1, 1, 1 << 20, 1 << 20, 1_000, 100_000, 100_000);
+    private static final LimitsConfig DEFAULTS = new LimitsConfig(1, 1, 1, 1 << 20, 1 << 20, 1_000, 0, 100_000);
 
     private final ManualClock clock = new ManualClock();
     private final ConnectionRoom room = Rooms.of(LIMITS, LIMITS, clock).clients();
@@ -77,6 +77,14 @@ class ConnectionRoomTest {
                 .returns(14_746, PortLimits::perAddress)
                 .returns(4_096, PortLimits::handshakes)
                 .returns(50_000, PortLimits::resets);
+    }
+
+    @Test
+    void anOperatorsNumberHoldsWhateverTheHeap() {
+        LimitsConfig more = new LimitsConfig(1, 1, 1, 1 << 20, 1 << 20, 1_000, 20_000, 100_000);
+
+        assertThat(PortLimits.ofClients(more, TlsMode.ACCEPT, 65_536, 512 << 20).connections())
+                .isEqualTo(20_000);
     }
 
     private Seat enter(int host) throws IOException {
