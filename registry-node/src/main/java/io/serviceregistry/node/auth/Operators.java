@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.access.Identity;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ public final class Operators {
         Map<String, String> before = namesByHash;
         Optional<String> wrong = file.flatMap(this::read);
         if (!wrong.equals(said)) {
-            wrong.ifPresent(LOG::warn);
+            wrong.ifPresent(why -> LOG.warn("{}; the operators are {}", why, new TreeSet<>(namesByHash.values())));
             said = wrong;
         }
         if (!namesByHash.equals(before)) {
@@ -66,13 +67,16 @@ public final class Operators {
         return Optional.ofNullable(namesByHash.get(tokenHash));
     }
 
-    /** Answers with what is wrong. A file that cannot be read changes nothing. */
+    /** Answers with what is wrong. A file that is gone names nobody; one that cannot be read changes nothing. */
     private Optional<String> read(Path from) {
         String where = AuthConfig.OPERATORS + ": " + from + ": ";
         try {
             return take(TextFile.read(from).lines().toList()).map(where::concat);
         } catch (ConfigException e) {
             return Optional.of(where + e.getMessage());
+        } catch (NoSuchFileException e) {
+            namesByHash = Map.of();
+            return Optional.of(where + "there is no such file");
         } catch (IOException e) {
             return Optional.of(where + "cannot be read (" + e.getClass().getSimpleName() + ')');
         }

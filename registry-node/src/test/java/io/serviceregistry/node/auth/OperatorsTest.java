@@ -57,11 +57,15 @@ class OperatorsTest {
 
         Files.writeString(file(), "ana " + hash("ana") + "\nbob");
         auth.operators().reload();
-        Files.delete(file());
+        Files.write(file(), new byte[] {(byte) 0xE4});
         auth.operators().reload();
 
         assertThat(ana.holds().getAsBoolean()).isTrue();
         assertThat(bob.holds().getAsBoolean()).isFalse();
+
+        Files.delete(file());
+        auth.operators().reload();
+        assertThat(ana.holds().getAsBoolean()).isFalse();
     }
 
     @Test
