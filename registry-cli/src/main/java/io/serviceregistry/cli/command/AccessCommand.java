@@ -68,7 +68,7 @@ final class AccessCommand extends CommandGroup {
                         throw new CliException(
                                 ExitCode.FAILED,
                                 "ACCESS_CHECK_FAILED",
-                                "nothing was changed; --force closes it all the same");
+                                "nothing was changed; calls count for the time of --within, and --force closes it all the same");
                     }
                 }
                 return set(session, client, AccessMode.CLOSED);

@@ -99,7 +99,9 @@ final class Jwts {
         } catch (OverBudgetException e) {
             throw e;
         } catch (ParseException | JOSEException | RuntimeException e) { // the library throws the last at odd headers
-            return Proof.flawed(address, "the token is neither one of this registry nor a signed JWT");
+            return Proof.flawed(
+                    address,
+                    "the token is neither one of this registry nor a signed JWT with claims of the types of RFC 7519");
         }
     }
 
@@ -142,7 +144,7 @@ final class Jwts {
                 .toList();
         require(
                 !names.isEmpty() && names.size() <= MAX_NAMES,
-                "has not 1.." + MAX_NAMES + " names in its claim " + config.claim());
+                "has " + names.size() + " names in its claim " + config.claim() + " (expected: 1.." + MAX_NAMES + ')');
         return names;
     }
 

@@ -14,7 +14,7 @@ public final class TokenText {
     static final String PREFIX = "reg_";
 
     /** Claimed by a text that only begins as a token does. No grant has this name, and no part of the secret gets into a message. */
-    private static final String UNREADABLE = "?";
+    public static final String UNREADABLE = "?";
 
     private static final int SECRET_DIGITS = 64;
     private static final Pattern HASH = Pattern.compile("[0-9a-fA-F]{64}");

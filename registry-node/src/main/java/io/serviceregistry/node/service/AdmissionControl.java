@@ -83,7 +83,9 @@ public final class AdmissionControl {
         // Who merely claims a name does not spend its budget.
         boolean named = !pass.identity().isAnonymous() && pass.findRights(view).isPresent();
         auth.budgets().spend(action.budget(), named ? pass.identity().toString() : caller.address());
-        pass.noteMissing(view, pass.needs());
+        if (action != Action.RENEW || !pass.isAllowedBy(view)) { // else the service of each lease is noted
+            pass.noteMissing(view, pass.needs());
+        }
         return pass;
     }
 

@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.replication.NotProposedException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,8 @@ record Audit(Optional<AuditLog> log, Identity caller, Supplier<String> what) {
             lines.addRefusal(caller, what.get(), "NO_QUORUM");
         } else if (failure instanceof TooManyWaitingException) {
             lines.addRefusal(caller, what.get(), "OVERLOADED");
+        } else if (failure instanceof NotProposedException notProposed) {
+            lines.add(caller, what.get(), notProposed.reason().name(), OptionalLong.empty());
         } else if (failure instanceof RejectedException rejected) {
             lines.add(
                     caller,
@@ -80,7 +83,9 @@ record Audit(Optional<AuditLog> log, Identity caller, Supplier<String> what) {
             return "release the hold of " + release.service();
         }
         if (command instanceof SetGrant grant) {
-            return "grant " + grant.who() + ' ' + grant.rules();
+            Long millis = grant.expiresAfterMillis();
+            return "grant " + grant.who() + ' ' + grant.rules()
+                    + (millis == null ? "" : millis == 0 ? " for ever" : " for " + millis + " ms");
         }
         if (command instanceof RevokeGrant revoke) {
             return "revoke " + revoke.who();

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.auth.TokenText;
 import io.serviceregistry.node.core.access.Identity;
 
 /** A caller may not have what he asks for. The message names him and what he lacks. Nothing was done. */
@@ -30,14 +31,19 @@ public final class DeniedException extends RuntimeException {
 
     /** The same words whether a token of that name is there or not. */
     static DeniedException wrongToken(Identity caller) {
-        return unproved(caller, caller.token() + " is wrong, revoked or expired");
+        boolean unreadable = caller.token().endsWith(TokenText.UNREADABLE);
+        return unproved(
+                caller,
+                unreadable
+                        ? "the token is not whole (expected: reg_NAME_ and 64 hexadecimal digits)"
+                        : caller.token() + " is wrong, revoked or expired");
     }
 
     static DeniedException lacking(Identity caller, String missing) {
         return caller.isAnonymous()
                 ? new DeniedException(
                         Reason.UNAUTHENTICATED,
-                        "the call has no token, and anonymous lacks " + missing,
+                        "the call has no token and no certificate with one spiffe URI, and anonymous lacks " + missing,
                         caller,
                         missing)
                 : new DeniedException(Reason.PERMISSION_DENIED, shown(caller) + " lacks " + missing, caller, missing);
@@ -45,7 +51,7 @@ public final class DeniedException extends RuntimeException {
 
     static DeniedException changed(Identity caller) {
         return new DeniedException(
-                Reason.PERMISSION_CHANGED, "the rights of " + shown(caller) + " have changed", caller, "");
+                Reason.PERMISSION_CHANGED, "the rights of " + shown(caller) + " have changed or expired", caller, "");
     }
 
     public Reason reason() {

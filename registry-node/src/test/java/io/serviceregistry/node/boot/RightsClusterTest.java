@@ -157,7 +157,7 @@ class RightsClusterTest {
                             caller.status("POST", node, "/heartbeat", PAYMENTS),
                             caller.status("GET", node, "/v1/namespaces", "")))
                     .containsOnly(401);
-            assertThatThrownBy(() -> watch.forEachRemaining(each -> {})).hasMessageEndingWith("have changed");
+            assertThatThrownBy(() -> watch.forEachRemaining(each -> {})).hasMessageContaining("have changed");
         }
     }
 

@@ -232,6 +232,7 @@ class RightsDoorTest {
         discover("", "payroll");
         discover("of-a-proxy", "payroll");
         renew(PAY, 1L, 2L);
+        renew("", 3L);
 
         assertThat(missing())
                 .extracting(
@@ -240,6 +241,7 @@ class RightsDoorTest {
                         each -> each.getMissing().replaceFirst(":.*", ""),
                         MissingRight::getAllowedAsAnonymous)
                 .containsExactly(
+                        tuple("anonymous", "renew", "REGISTER on default/payroll", false),
                         tuple("token:pay", "renew", "REGISTER on default/orders", false),
                         tuple("anonymous", "read", "a valid token", false),
                         tuple("anonymous", "read", "DISCOVER on default/payroll", true));
