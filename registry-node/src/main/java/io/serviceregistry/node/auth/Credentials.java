@@ -1,5 +1,6 @@
 package io.serviceregistry.node.auth;
 
+import io.serviceregistry.node.core.access.Identity;
 import io.serviceregistry.node.tls.ClientCertificate;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
@@ -9,11 +10,26 @@ import org.jspecify.annotations.Nullable;
 public final class Credentials {
     public static final Credentials NONE = new Credentials("", Optional.empty());
 
-    private final String authorization;
+    /** In any letter case (RFC 9110, 11.1). */
+    private static final String BEARER = "Bearer ";
+
+    /** A bearer token, hashed once for all messages of a stream; {@code claims} is its name if it is one of the registry. */
+    record Token(String text, String hash, Optional<String> claims) {
+        @Override
+        public String toString() {
+            return claims.orElse("a token");
+        }
+    }
+
+    private final boolean authorizes;
+    private final Optional<Token> token;
     private final Optional<ClientCertificate> certificate;
 
     private Credentials(String authorization, Optional<ClientCertificate> certificate) {
-        this.authorization = authorization;
+        this.authorizes = !authorization.isEmpty();
+        this.token = authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                ? Optional.of(read(authorization.substring(BEARER.length()).strip()))
+                : Optional.empty();
         this.certificate = certificate;
     }
 
@@ -29,8 +45,22 @@ public final class Credentials {
                 session == null ? Optional.empty() : ClientCertificate.of(session));
     }
 
-    String authorization() {
-        return authorization;
+    private static Token read(String text) {
+        return new Token(
+                text,
+                TokenText.hash(text),
+                text.startsWith(TokenText.PREFIX)
+                        ? Optional.of(Identity.TOKEN + TokenText.name(text))
+                        : Optional.empty());
+    }
+
+    /** True when the header is there, with a token or not. */
+    boolean authorizes() {
+        return authorizes;
+    }
+
+    Optional<Token> token() {
+        return token;
     }
 
     Optional<ClientCertificate> certificate() {

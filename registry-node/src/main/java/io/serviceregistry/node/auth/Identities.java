@@ -9,9 +9,6 @@ import java.util.function.BooleanSupplier;
 
 /** Finds out who shows some credentials. A token and a certificate together give two names. Thread-safe, never blocks. */
 public final class Identities {
-    /** In any letter case (RFC 9110, 11.1). */
-    private static final String BEARER = "Bearer ";
-
     private final Operators operators;
     private final Optional<Jwts> jwts;
     private final Clock clock;
@@ -28,7 +25,7 @@ public final class Identities {
      * @throws OverBudgetException when too many new JWTs come from his address
      */
     public Proof prove(Credentials credentials, String address) {
-        Proof byToken = byToken(credentials.authorization(), address);
+        Proof byToken = byToken(credentials, address);
         ClientCertificate certificate = credentials.certificate().orElse(null);
         if (certificate == null) {
             return byToken;
@@ -40,15 +37,15 @@ public final class Identities {
                 : Proof.flawed(address, "the certificate of this connection has expired: connect again");
     }
 
-    private Proof byToken(String authorization, String address) {
-        if (authorization.isEmpty()) {
+    private Proof byToken(Credentials credentials, String address) {
+        if (!credentials.authorizes()) {
             return Proof.lasting(Identity.anonymous(address));
         }
-        if (!authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+        Credentials.Token token = credentials.token().orElse(null);
+        if (token == null) {
             return Proof.flawed(address, "the header authorization has no token (expected: Bearer TOKEN)");
         }
-        String token = authorization.substring(BEARER.length()).strip();
-        String hash = TokenText.hash(token);
+        String hash = token.hash();
         Optional<String> operator = operators.findName(hash);
         if (operator.isPresent()) {
             return Proof.of(
@@ -56,10 +53,10 @@ public final class Identities {
                     address,
                     () -> operators.findName(hash).isPresent());
         }
-        if (token.startsWith(TokenText.PREFIX)) {
-            return Proof.lasting(new Identity(List.of(), Identity.TOKEN + TokenText.name(token), hash, address));
+        if (token.claims().isPresent()) {
+            return Proof.lasting(new Identity(List.of(), token.claims().get(), hash, address));
         }
-        return jwts.map(issuer -> issuer.prove(token, hash, address))
+        return jwts.map(issuer -> issuer.prove(token.text(), hash, address))
                 .orElseGet(
                         () -> Proof.flawed(address, "the token is none of this registry (expected: reg_NAME_SECRET)"));
     }

@@ -3,11 +3,14 @@ package io.serviceregistry.node.config;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** The cluster as it is configured: its name, and the voters with whom it begins. */
 public record ClusterConfig(String id, List<Member> members) implements Cluster {
     /** The rule of the ids of clusters and nodes. */
     public static final String ID_RULE = "1..64 of [A-Za-z0-9._-]";
+
+    private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     /** Each voter makes every write wait for more acknowledgements; five survive the loss of two. */
     public static final int MAX_MEMBERS = 5;
@@ -35,7 +38,7 @@ public record ClusterConfig(String id, List<Member> members) implements Cluster 
 
     /** Whether a text can be the id of a cluster or a node. */
     public static boolean isId(String text) {
-        return text.matches("[A-Za-z0-9._-]{1,64}");
+        return ID.matcher(text).matches();
     }
 
     private static void checkId(String key, String id) {

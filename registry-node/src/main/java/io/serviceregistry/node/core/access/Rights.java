@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.access;
 
 import io.serviceregistry.node.core.model.ServiceKey;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -54,10 +55,8 @@ public record Rights(boolean open, List<Grant> grants) {
 
     /** What is left in a closed registry that grants {@code anonymous} nothing. */
     public Rights own() {
-        return new Rights(
-                false,
-                grants.stream()
-                        .filter(grant -> !grant.who().equals(Identity.ANONYMOUS))
-                        .toList());
+        List<Grant> own = new ArrayList<>(grants);
+        own.removeIf(grant -> grant.who().equals(Identity.ANONYMOUS));
+        return new Rights(false, own);
     }
 }
