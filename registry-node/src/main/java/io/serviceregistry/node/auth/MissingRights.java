@@ -55,12 +55,19 @@ public final class MissingRights {
         }
     }
 
-    /** Those who still lack it by these grants. */
-    public synchronized Report report(Access access) {
-        long nowNanos = clock.monotonicNanos();
-        seen.values().removeIf(each -> nowNanos - each.lastNanos() > KEEP_NANOS);
+    /** Those who still lack it by these grants. They are judged outside the lock, which every noted call takes. */
+    public Report report(Access access) {
+        Map<Call, Seen> calls;
+        long nowNanos;
+        boolean incomplete;
+        synchronized (this) {
+            nowNanos = clock.monotonicNanos();
+            seen.values().removeIf(each -> nowNanos - each.lastNanos() > KEEP_NANOS);
+            calls = new LinkedHashMap<>(seen);
+            incomplete = lastDropped != null && nowNanos - lastDropped.lastNanos() < LATELY_NANOS;
+        }
         List<Missing> found = new ArrayList<>();
-        seen.forEach((call, when) -> {
+        calls.forEach((call, when) -> {
             Optional<Rights> rights = access.asClosed()
                     .rightsOf(call.caller())
                     .filter(any -> call.flaw().isEmpty());
@@ -79,6 +86,6 @@ public final class MissingRights {
             }
         });
         Collections.reverse(found);
-        return new Report(found, lastDropped != null && nowNanos - lastDropped.lastNanos() < LATELY_NANOS);
+        return new Report(found, incomplete);
     }
 }
