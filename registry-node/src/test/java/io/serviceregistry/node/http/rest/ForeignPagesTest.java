@@ -71,8 +71,18 @@ class ForeignPagesTest {
     @ParameterizedTest
     @MethodSource("changes")
     void getNoPreflightOfAChangeAnswered(Binding binding) throws Exception {
+        assertNoPreflight(binding, "http://" + RestDoor.MEMBER);
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void getNoPreflightAnsweredUnlessOfAMember(Binding binding) throws Exception {
+        assertNoPreflight(binding, "http://elsewhere.example");
+    }
+
+    private void assertNoPreflight(Binding binding, String origin) throws Exception {
         var answer = rest.send(request(binding)
-                .header("origin", "http://" + RestDoor.MEMBER)
+                .header("origin", origin)
                 .header("access-control-request-method", binding.http().name())
                 .header("access-control-request-headers", "content-type")
                 .method("OPTIONS", BodyPublishers.noBody()));
