@@ -31,6 +31,7 @@ import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -182,15 +183,21 @@ class RightsClusterTest {
         nodes.stop("n3");
         soon(() -> root.grant("n1", grant("late", rule(Verb.REGISTER, "payments"))));
         root.showing(token("late")).ok("POST", "n1", "/register", PAYMENTS);
+        long missed =
+                root.ok("GET", "n1", "/v1/status", "").path("commit_index").asLong();
         String large = PAYMENTS.replace("payments", "large")
                 .replace("}", ", \"metadata\": {\"a\": \"" + "x".repeat(8_000) + "\"}}");
-        for (int i = 0; i < 600; i++) { // the first segment fills, then snapshots leave it behind
-            root.ok("POST", "n1", "/register", large);
-        }
+        // A snapshot waits for the nodes to compare their states, so no number of writes is sure to be enough.
+        soon(() -> {
+            for (int i = 0; i < 50; i++) {
+                root.ok("POST", "n1", "/register", large);
+            }
+            assertThat(List.of("n1", "n2")).allMatch(id -> firstIndexInTheLogOf(id) > missed);
+        });
         nodes.start("n3");
         awaitAgreement();
 
-        assertThat(logged()).contains("Installed a snapshot");
+        soon(() -> assertThat(logged()).contains("Installed a snapshot"));
         JsonNode deed =
                 root
                         .ok("GET", "n3", "/v1/namespaces/default/services/payments/history", "")
@@ -253,6 +260,19 @@ class RightsClusterTest {
                         .as("%s", file)
                         .noneMatch(Files.readString(file, StandardCharsets.ISO_8859_1)::contains);
             }
+        }
+    }
+
+    /** By the names of its segments: {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}. */
+    private long firstIndexInTheLogOf(String id) {
+        try (Stream<Path> files = Files.walk(directory.resolve(id))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith("log_"))
+                    .mapToLong(name -> Long.parseLong(name.replaceAll("^\\D+|-.*", "")))
+                    .min()
+                    .orElse(0);
+        } catch (IOException | UncheckedIOException e) {
+            return 0; // a file went while they were listed
         }
     }
 
