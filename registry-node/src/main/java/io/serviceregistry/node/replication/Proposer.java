@@ -39,6 +39,12 @@ final class Proposer {
 
     private static final long BEGIN_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** What is proposed and not answered. */
+    private static final class InFlight {
+        final AtomicInteger entries = new AtomicInteger();
+        final AtomicInteger writes = new AtomicInteger();
+    }
+
     private final Replicator replicator;
     private final ConsensusView consensus;
     private final Views views;
@@ -52,7 +58,7 @@ final class Proposer {
     private final LongAdder entries = new LongAdder();
     private final LongAdder commandsInThem = new LongAdder();
     // A new one for each term: what an old term's log never answers must not take up room for ever.
-    private AtomicInteger inFlight = new AtomicInteger();
+    private InFlight inFlight = new InFlight();
     private boolean leads;
     private boolean begun;
     private long term;
@@ -96,7 +102,7 @@ final class Proposer {
         CatalogView view = views.current();
         StateImage image = view.image();
         long timeMillis = clock.read(image.timeMillis(), nowNanos);
-        if (inFlight.get() >= config.maxInFlight()) {
+        if (inFlight.entries.get() >= config.maxInFlight() || !lanes.isWorthARoundBeside(inFlight.writes.get())) {
             nudge(nowNanos);
             return false;
         }
@@ -158,7 +164,7 @@ final class Proposer {
         leads = true;
         begun = false;
         term = newTerm;
-        inFlight = new AtomicInteger();
+        inFlight = new InFlight();
         // A monotonic clock may show any number, so «never» is told by flags or set here.
         proposedAtNanos = nowNanos;
         nudgedAtNanos = nowNanos;
@@ -219,13 +225,15 @@ final class Proposer {
     private void propose(Entry entry, List<PendingWrite> writes, int offset) {
         entries.increment();
         commandsInThem.add(entry.commands().size());
-        AtomicInteger room = inFlight;
-        room.incrementAndGet();
+        InFlight room = inFlight;
+        room.entries.incrementAndGet();
+        room.writes.addAndGet(writes.size());
         replicator
                 .propose(entry)
                 .whenCompleteAsync(
                         (results, failure) -> {
-                            room.decrementAndGet();
+                            room.entries.decrementAndGet();
+                            room.writes.addAndGet(-writes.size());
                             lanes.signal();
                             complete(writes, offset, results, failure);
                         },

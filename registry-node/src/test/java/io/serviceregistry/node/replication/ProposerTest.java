@@ -254,6 +254,27 @@ class ProposerTest {
     }
 
     @Test
+    void besideManyWritesTheNextEntryWaitsForAsManyOrForARenewalOrForTheAnswer() {
+        lead();
+        for (int entry = 0; entry < 2; entry++) {
+            for (int i = 0; i < Lanes.FEW_WRITES; i++) {
+                offered(Lane.REGISTRATION, new Barrier());
+                assertThat(entry > 0 && turn()).isFalse();
+            }
+            offered(Lane.REGISTRATION, new Barrier());
+            assertThat(turn()).isTrue();
+        }
+        offered(Lane.RENEWAL, new Barrier());
+        assertThat(turn()).isTrue();
+        offered(Lane.REGISTRATION, new Barrier());
+        assertThat(turn()).isFalse();
+
+        log.commitAll();
+
+        assertThat(turn()).isTrue();
+    }
+
+    @Test
     void neverHasMoreThanAFewEntriesInFlight() {
         lead();
         fillUp();
