@@ -22,6 +22,12 @@ public final class GrpcPort {
     /** A thread for each other member. */
     public static final GrpcPort OF_NODES = new GrpcPort("peer", 4);
 
+    /**
+     * The window that gRPC begins with. Unless it is set, gRPC tunes it by a ping for each message that comes to a quiet connection
+     * ({@code AbstractNettyHandler.FlowControlPinger}), which doubles the packets of small calls.
+     */
+    public static final int WINDOW_BYTES = 1 << 20;
+
     private final EventLoopGroup accepting;
     private final EventLoopGroup working;
 
@@ -36,6 +42,7 @@ public final class GrpcPort {
         return server.bossEventLoopGroup(accepting)
                 .workerEventLoopGroup(working)
                 .channelFactory(() -> listening(room))
+                .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMetadataSize(PortLimits.MAX_HEADER_BYTES)
                 .maxConcurrentCallsPerConnection(limits.calls())
                 .maxRstFramesPerWindow(limits.resets(), PortLimits.RESET_WINDOW_SECONDS)

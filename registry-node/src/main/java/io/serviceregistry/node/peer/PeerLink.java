@@ -13,6 +13,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.door.CurrentContext;
+import io.serviceregistry.node.door.GrpcPort;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.tls.Tls;
 import java.time.Duration;
@@ -64,6 +65,7 @@ final class PeerLink {
         this.channel = builder.nameResolverFactory(PeerResolver.of(address))
                 .directExecutor() // whoever waits for an answer hands over by itself
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectWithin.toMillis()))
+                .flowControlWindow(GrpcPort.WINDOW_BYTES)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(2, TimeUnit.SECONDS)
@@ -97,8 +99,9 @@ final class PeerLink {
 
             @Override
             public void onCompleted() {
-                // A unary call has had its answer; completing twice does nothing.
-                answer.completeExceptionally(Status.INTERNAL.asRuntimeException());
+                if (!answer.isDone()) {
+                    answer.completeExceptionally(Status.INTERNAL.asRuntimeException());
+                }
             }
         });
         return answer;
