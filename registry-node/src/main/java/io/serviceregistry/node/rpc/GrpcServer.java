@@ -53,7 +53,8 @@ public final class GrpcServer implements Door {
                         listener,
                         CurrentContext.forClients(listener.tls(), "h2"),
                         next -> new ClientConnections(next, this::isEndless))
-                .executor(executor)
+                .directExecutor()
+                .callExecutor(new CallThreads(executor))
                 .maxInboundMessageSize(limits.maxRequestBytes());
         for (BindableService service : api) {
             builder.addService(ServerInterceptors.intercept(service, new UnseatedCalls()));
