@@ -69,6 +69,9 @@ public final class Main {
         LogSetup.apply(config.log());
         // One connection of TLS 1.2 could ask for handshakes without end. HTTP/2 forbids it (RFC 9113, 9.2.1).
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+        // Both Nettys, ours and Ratis', would take a stack trace of every 128th buffer. Tests within one JVM still do.
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
+        System.getProperties().putIfAbsent("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "disabled");
         FaultHandler faults = new HaltingFaultHandler(kind -> ExitCode.of(kind).number());
         UncaughtExceptions uncaught = new UncaughtExceptions(faults);
         Thread.setDefaultUncaughtExceptionHandler(uncaught);

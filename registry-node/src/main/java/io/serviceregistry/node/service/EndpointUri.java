@@ -48,9 +48,7 @@ public record EndpointUri(String scheme, String host, int port) {
 
     /** Reads an address; empty when it is none. */
     static Optional<EndpointUri> read(String text) {
-        if (text.isEmpty()
-                || text.length() > MAX_BYTES
-                || !text.chars().allMatch(character -> character > ' ' && character < 0x7F)) {
+        if (text.isEmpty() || text.length() > MAX_BYTES || !FieldRules.consistsOf(text, FieldRules::isVisible)) {
             return Optional.empty();
         }
         try {

@@ -19,7 +19,7 @@ final class FieldRules {
 
     /** 1..max bytes that can be seen: no spaces, no control characters, nothing beyond ASCII. */
     static String visible(String field, String value, int max) {
-        return checked(field, value, 1, max, character -> character > ' ' && character < 0x7F, "visible ASCII");
+        return checked(field, value, 1, max, FieldRules::isVisible, "visible ASCII");
     }
 
     /** Any text of at most max bytes. */
@@ -35,7 +35,8 @@ final class FieldRules {
      * request, and as a question mark by those that read it from the log.
      */
     static String wellFormed(String field, String value) {
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
+        if (!consistsOf(value, character -> character < Character.MIN_SURROGATE)
+                && !StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
             throw new InvalidFieldException(field, value, "text without half a surrogate pair");
         }
         return value;
@@ -62,6 +63,20 @@ final class FieldRules {
         return value.getBytes(StandardCharsets.UTF_8).length;
     }
 
+    /** A loop: a stream for each field costs more than the look at it. */
+    static boolean consistsOf(String value, IntPredicate allowed) {
+        for (int i = 0; i < value.length(); i++) {
+            if (!allowed.test(value.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    static boolean isVisible(int character) {
+        return character > ' ' && character < 0x7F;
+    }
+
     private static boolean isNameCharacter(int character) {
         return (character >= 'a' && character <= 'z')
                 || (character >= 'A' && character <= 'Z')
@@ -72,7 +87,7 @@ final class FieldRules {
     }
 
     private static String checked(String field, String value, int min, int max, IntPredicate allowed, String alphabet) {
-        if (value.length() < min || value.length() > max || !value.chars().allMatch(allowed)) {
+        if (value.length() < min || value.length() > max || !consistsOf(value, allowed)) {
             throw new InvalidFieldException(field, value, min + ".." + max + " bytes of " + alphabet);
         }
         return value;

@@ -124,7 +124,9 @@ public final class Registrations {
             throw InvalidFieldException.noting("lease_ids", leaseIds.length + " of them", "1.." + MAX_RENEWALS);
         }
         for (int i = 0; i < leaseIds.length; i++) {
-            FieldRules.number("lease_ids[" + i + ']', leaseIds[i], 1, Long.MAX_VALUE);
+            if (leaseIds[i] < 1) { // the name of the field is made for a refusal alone
+                FieldRules.number("lease_ids[" + i + ']', leaseIds[i], 1, Long.MAX_VALUE);
+            }
         }
         long[] sorted = leaseIds.clone();
         Arrays.sort(sorted);

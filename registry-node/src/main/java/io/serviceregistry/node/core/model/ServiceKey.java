@@ -5,8 +5,9 @@ public record ServiceKey(String namespace, String service) implements Comparable
     /** By namespace and service. Written out: apply spends much of its time here, and a chain of comparators takes longer. */
     @Override
     public int compareTo(ServiceKey other) {
-        int byNamespace = namespace.compareTo(other.namespace);
-        return byNamespace != 0 ? byNamespace : service.compareTo(other.service);
+        return namespace.equals(other.namespace)
+                ? service.compareTo(other.service)
+                : namespace.compareTo(other.namespace);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.serviceregistry.node.core.state;
 
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.Fingerprint;
-import java.util.Comparator;
 
 /**
  * A request and what it came to.
@@ -12,12 +11,12 @@ import java.util.Comparator;
 public record RememberedRequest(Key key, long fingerprint, Result result) implements Fingerprint.Part {
     /** A request's identity. */
     public record Key(String clientId, long sequence) implements Comparable<Key> {
-        private static final Comparator<Key> ORDER =
-                Comparator.comparing(Key::clientId).thenComparingLong(Key::sequence);
-
+        /** Written out, as each write compares some tens of keys. */
         @Override
         public int compareTo(Key other) {
-            return ORDER.compare(this, other);
+            return clientId.equals(other.clientId)
+                    ? Long.compare(sequence, other.sequence)
+                    : clientId.compareTo(other.clientId);
         }
     }
 
