@@ -12,6 +12,7 @@ import java.util.List;
  */
 public record NodeJvm(Path javaHome, String classes) {
     private static final String MAIN = "io.serviceregistry.node.boot.Main";
+    private static final int FEW_PROCESSORS = 4;
 
     /** Without an archive of classes. */
     public NodeJvm(Path javaHome) {
@@ -39,10 +40,19 @@ public record NodeJvm(Path javaHome, String classes) {
         return command;
     }
 
+    /**
+     * Where the nodes share few processors, their optimizing compilers need minutes of full load, and meanwhile code runs that counts
+     * for them, at a third of the speed. The quick compiler alone is done in seconds.
+     */
+    static List<String> compiler(int processors) {
+        return processors <= FEW_PROCESSORS ? List.of("-XX:TieredStopAtLevel=1") : List.of();
+    }
+
     private List<String> command(Path lib, Path config) {
         List<String> command = new ArrayList<>();
         command.add(javaHome.resolve("bin").resolve("java").toString());
         command.addAll(List.of("-Xms256m", "-Xmx512m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"));
+        command.addAll(compiler(Runtime.getRuntime().availableProcessors()));
         // Without it Ratis' own Netty hoards direct memory for each of its threads.
         command.add("-Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false");
         // From Java 24 on, Netty's use of both is reported at every start unless it is allowed. Java 17 takes the flags

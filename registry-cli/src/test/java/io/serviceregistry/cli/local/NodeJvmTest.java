@@ -11,6 +11,12 @@ class NodeJvmTest {
     private final NodeFolder folder = new NodeFolder(Path.of("/x/n1"));
 
     @Test
+    void theOptimizingCompilerIsLeftOutOnFewProcessorsAlone() {
+        assertThat(NodeJvm.compiler(4)).containsExactly("-XX:TieredStopAtLevel=1");
+        assertThat(NodeJvm.compiler(5)).isEmpty();
+    }
+
+    @Test
     void theCommandEndsWithTheProgramAndItsConfiguration() {
         List<String> command = new NodeJvm(Path.of("/jdk")).command(folder);
         assertThat(command)
