@@ -58,6 +58,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.18</slf4j.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
 
     <!-- What the starter is compiled and tested with, and tested with again; Spring Cloud's release train goes with each. -->
     <spring.version>6.2.19</spring.version>
@@ -257,6 +258,11 @@
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-metrics-default</artifactId>
         <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.zookeeper</groupId>
+        <artifactId>zookeeper</artifactId>
+        <version>${zookeeper.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -14,6 +14,8 @@ import java.util.List;
  */
 public record NodeJava(Path javaHome, String classPath, String mainClass, List<String> flags) {
     private static final String MAIN = "io.serviceregistry.node.boot.Main";
+    private static final List<String> LOCAL_FLAGS =
+            List.of("-Xms256m", "-Xmx512m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError");
 
     public NodeJava {
         flags = List.copyOf(flags);
@@ -25,7 +27,7 @@ public record NodeJava(Path javaHome, String classPath, String mainClass, List<S
                 Path.of(System.getProperty("java.home")),
                 checkout.resolve("registry-node/target/dist/lib").resolve("*").toString(),
                 MAIN,
-                List.of("-Xms256m", "-Xmx512m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"));
+                LOCAL_FLAGS);
     }
 
     /**
@@ -35,6 +37,25 @@ public record NodeJava(Path javaHome, String classPath, String mainClass, List<S
     public NodeJava startedOften() {
         return withFlags(List.of(
                 "-Xms64m", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));
+    }
+
+    /** The same with the flags of {@code registryctl cluster up}, whose {@code NodeJvm} says why. */
+    public NodeJava asInALocalCluster() {
+        List<String> local = new ArrayList<>(LOCAL_FLAGS);
+        if (Runtime.getRuntime().availableProcessors() <= 4) {
+            local.add("-XX:TieredStopAtLevel=1");
+        }
+        return withFlags(local);
+    }
+
+    /** The command that runs another program on this Java, with these flags. */
+    public List<String> running(String jars, String program, String... arguments) {
+        List<String> command =
+                new ArrayList<>(List.of(javaHome.resolve("bin/java").toString()));
+        command.addAll(flags);
+        command.addAll(List.of("-cp", jars, program));
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     /** The same with other flags. */
@@ -52,7 +73,7 @@ public record NodeJava(Path javaHome, String classPath, String mainClass, List<S
         List<String> command = new ArrayList<>();
         command.add(javaHome.resolve("bin").resolve("java").toString());
         command.addAll(flags);
-        String classes = System.getProperty("registry-bench.node-classes", ""); // by the script, for fault runs
+        String classes = System.getProperty("registry-bench.node-classes", ""); // by the script
         if (!classes.isEmpty()) {
             command.addAll(List.of("-XX:SharedArchiveFile=" + classes, "-Xlog:cds*=off"));
         }

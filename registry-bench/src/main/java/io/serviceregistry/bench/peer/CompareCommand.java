@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Compares three registry nodes with three etcd processes on this machine, in turn, and shows ratios.",
             "",
-            "Needs etcd: Debian's package etcd-server. Takes less than half an hour; nothing else should run meanwhile."
+            "Needs etcd: Debian's package etcd-server. Takes less than an hour; nothing else should run meanwhile.",
+            "Without --quick some rows say that they are beside something else: a bare gRPC echo, warm nodes, ZooKeeper."
         })
 public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--measure", split = ",", description = "Some of: ${COMPLETION-CANDIDATES} (all).")
@@ -56,7 +57,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--instances", description = "Registered for memory and restarts (100000).")
     private @Nullable Integer instances;
 
-    @Option(names = "--restarts", description = "Followers restarted of each system (5; quick: 1).")
+    @Option(names = "--restarts", description = "Followers restarted of each system, and cold starts (5; quick: 1).")
     private @Nullable Integer restarts;
 
     @Option(names = "--seed", defaultValue = "1", description = "Of what is drawn by lot (${DEFAULT-VALUE}).")
@@ -109,7 +110,7 @@ public final class CompareCommand implements Callable<Integer> {
         for (Measure measure : measures) {
             say(measure.name().toLowerCase(Locale.ROOT));
             Path place = run.path().resolve(measure.name().toLowerCase(Locale.ROOT));
-            Contender registry = new RegistryContender(place.resolve("registry"), java);
+            RegistryContender registry = new RegistryContender(place.resolve("registry"), java);
             Contender peer = new EtcdContender(place.resolve("etcd"), etcd);
             List<Comparison> measured;
             try (Pair pair = new Pair(registry, peer, this::say)) {
@@ -140,7 +141,8 @@ public final class CompareCommand implements Callable<Integer> {
                 kills == null ? base.kills() : kills,
                 instances == null ? base.instances() : instances,
                 restarts == null ? base.restarts() : restarts,
-                seed);
+                seed,
+                base.further());
     }
 
     private static Map<String, Object> results(

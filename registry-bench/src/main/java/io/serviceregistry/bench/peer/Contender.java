@@ -2,15 +2,12 @@ package io.serviceregistry.bench.peer;
 
 import io.grpc.Channel;
 import io.serviceregistry.bench.cluster.ServerProcess;
-import io.serviceregistry.bench.load.Target;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** One of the systems compared: three processes with their defaults, and how to ask them. One thread uses it. */
-interface Contender extends AutoCloseable {
-    /** Its name in tables. */
-    String name();
+interface Contender extends Servers {
 
     /** Its nodes. */
     List<String> ids();
@@ -24,8 +21,10 @@ interface Contender extends AutoCloseable {
     /** The process of a node. */
     ServerProcess process(String id);
 
-    /** Callers of it, whose leases have a long TTL: what is compared is not expiry. */
-    Target target(long seed);
+    @Override
+    default List<ServerProcess> processes() {
+        return ids().stream().map(this::process).toList();
+    }
 
     /** Makes a linearizable read; throws what gRPC throws. */
     void read(Channel channel, Duration deadline);
@@ -42,8 +41,4 @@ interface Contender extends AutoCloseable {
 
     /** The bytes of a node's heap in use after a collection, where that can be told. */
     Optional<Long> heapBytes(String id);
-
-    /** Kills what runs. */
-    @Override
-    void close();
 }

@@ -8,6 +8,7 @@ import io.serviceregistry.bench.report.Comparison.Better;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * {@link Measure#FOOTPRINT}: what the largest node takes of memory, and how long a killed follower takes from its start until
@@ -54,6 +55,23 @@ final class Footprint {
         }
         comparisons.add(new Comparison("restart" + at, "s", Better.LESS, registry, peer));
         return comparisons;
+    }
+
+    /** What a node takes of a processor while nobody calls. */
+    Comparison idle() {
+        List<Double> registry = new ArrayList<>();
+        List<Double> peer = new ArrayList<>();
+        for (int round = 0; round < plan.rounds(); round++) {
+            long ours = pair.registry().cpuMicros();
+            long theirs = pair.peer().cpuMicros();
+            long began = System.nanoTime();
+            LockSupport.parkNanos(Math.round(plan.measureSeconds() * 1e9));
+            double microsOfAPercent =
+                    (System.nanoTime() - began) / 1e5 * pair.registry().ids().size();
+            registry.add((pair.registry().cpuMicros() - ours) / microsOfAPercent);
+            peer.add((pair.peer().cpuMicros() - theirs) / microsOfAPercent);
+        }
+        return new Comparison("idle, CPU of a node", "%", Better.LESS, registry, peer);
     }
 
     private double restartSeconds(Contender contender) {

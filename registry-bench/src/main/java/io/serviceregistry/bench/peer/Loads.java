@@ -7,12 +7,13 @@ import io.serviceregistry.bench.load.Target;
 import io.serviceregistry.bench.load.Target.Freshness;
 import io.serviceregistry.bench.load.Workload;
 import io.serviceregistry.bench.report.Comparison;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The measures that put the same load on both systems in turn. */
 final class Loads {
-    private static final List<Integer> CALLERS = List.of(1, 64, 256);
+    private static final List<Integer> CALLERS = List.of(256, 64, 1); // many warm the nodes soonest
     private static final int MANY_CALLERS = 256;
     private static final int SERVICES = 100;
     private static final int STREAMS = 256;
@@ -43,9 +44,16 @@ final class Loads {
                 Workload.Size size = size(plan, callers, 1, Freshness.LINEARIZABLE);
                 comparisons.addAll(pair.compare(
                         plan,
-                        "registrations, " + callers + (callers == 1 ? " caller" : " callers"),
+                        ofRegistrations(callers),
                         Workload.REGISTER.callers(registry, size, ours, new long[0]),
                         Workload.REGISTER.callers(peer, size, theirs, new long[0])));
+            }
+            if (plan.further()) {
+                comparisons.add(new ColdStarts(pair, plan).of(1));
+                comparisons.add(new ColdStarts(pair, plan).of(MANY_CALLERS));
+                comparisons.addAll(
+                        besideZooKeeper(pair, plan, ofRegistrations(MANY_CALLERS), Workload.REGISTER, registry, ours));
+                comparisons.add(new Outages(pair, plan).firstAnswers());
             }
             return comparisons;
         });
@@ -91,8 +99,52 @@ final class Loads {
                         Workload.DISCOVER.callers(registry, size, names, new long[0]),
                         Workload.DISCOVER.callers(peer, size, names, new long[0])));
             }
+            if (plan.further()) {
+                comparisons.addAll(besideEcho(pair, plan, registry, names));
+                comparisons.addAll(
+                        besideZooKeeper(pair, plan, "linearizable discover", Workload.DISCOVER, registry, names));
+                comparisons.add(new Footprint(pair, plan).idle());
+            }
             return comparisons;
         });
+    }
+
+    private static List<Comparison> besideEcho(Pair pair, Plan plan, Target registry, InstanceNames names) {
+        Workload.Size size = size(plan, MANY_CALLERS, 1, Freshness.LOCAL);
+        try (Echo echo = Echo.of(pair.registry(), names.service(0));
+                Target target = echo.target(plan.seed())) {
+            return pair.compareWarm(
+                    plan,
+                    "local discover (beside an echo)",
+                    Workload.DISCOVER.callers(registry, size, names, new long[0]),
+                    echo,
+                    Workload.DISCOVER.callers(target, size, names, new long[0]));
+        }
+    }
+
+    private static List<Comparison> besideZooKeeper(
+            Pair pair, Plan plan, String what, Workload load, Target registry, InstanceNames ours) {
+        if (!Files.exists(ZooKeepers.PROGRAM)) {
+            pair.say()
+                    .accept("  ZooKeeper: SKIPPED, there is no " + ZooKeepers.PROGRAM + " (Debian: libzookeeper-java)");
+            return List.of();
+        }
+        Workload.Size size = size(plan, MANY_CALLERS, 1, Freshness.LINEARIZABLE);
+        InstanceNames theirs = new InstanceNames("service");
+        try (ZooKeepers servers = ZooKeepers.beside(pair.registry());
+                Target target = servers.target(plan.seed())) {
+            Population.register(target, theirs, load.population(size));
+            return pair.compareWarm(
+                    plan,
+                    what + " (beside ZooKeeper)",
+                    load.callers(registry, size, ours, new long[0]),
+                    servers,
+                    load.callers(target, size, theirs, new long[0]));
+        }
+    }
+
+    static String ofRegistrations(int callers) {
+        return "registrations, " + callers + (callers == 1 ? " caller" : " callers");
     }
 
     private static Workload.Size size(Plan plan, int callers, int leasesPerMessage, Freshness freshness) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /**
  * {@link Measure#OUTAGE}: the leader is killed at a random moment, in turn, while one writer writes; the outage is the longest
@@ -32,8 +33,8 @@ final class Outages {
         List<Double> registry = new ArrayList<>();
         List<Double> peer = new ArrayList<>();
         for (int kill = 1; kill <= plan.kills(); kill++) {
-            registry.add(killLeader(pair.registry()));
-            peer.add(killLeader(pair.peer()));
+            registry.add(killLeader(pair.registry()).outageMillis());
+            peer.add(killLeader(pair.peer()).outageMillis());
             pair.say()
                     .accept("  kill %d: registry %.0f ms, %s %.0f ms"
                             .formatted(
@@ -52,7 +53,47 @@ final class Outages {
                         List.of(longest(peer))));
     }
 
-    private double killLeader(Contender contender) {
+    /** The p99 of a new leader's first second, beside that of the old one's last. Once, as only the first is elected among warm nodes. */
+    Comparison firstAnswers() {
+        Kill kill = killLeader(pair.registry());
+        return new Comparison(
+                "p99 in a new leader's first second (beside warm nodes)",
+                "ms",
+                Better.LESS,
+                List.of(kill.p99MillisFrom(kill.resumedNanos())),
+                List.of(kill.p99MillisFrom(kill.atNanos() - NANOS_PER_SECOND)));
+    }
+
+    /** When writes worked, one after the other, around the kill of a leader. */
+    record Kill(List<Long> workedNanos, long atNanos) {
+        double outageMillis() {
+            return longestGapNanos(workedNanos, atNanos) / 1e6;
+        }
+
+        /** The end of the outage. */
+        long resumedNanos() {
+            long outage = longestGapNanos(workedNanos, atNanos);
+            int i = workedNanos.size() - 1;
+            while (workedNanos.get(i) - workedNanos.get(i - 1) != outage) {
+                i--;
+            }
+            return workedNanos.get(i);
+        }
+
+        /** Of the writes that began and ended within a second. */
+        double p99MillisFrom(long nanos) {
+            List<Long> within = workedNanos.stream()
+                    .filter(at -> at - nanos >= 0 && at - nanos <= NANOS_PER_SECOND)
+                    .toList();
+            long[] took = IntStream.range(1, within.size())
+                    .mapToLong(i -> within.get(i) - within.get(i - 1))
+                    .sorted()
+                    .toArray();
+            return (took.length == 0 ? NANOS_PER_SECOND : took[took.length * 99 / 100]) / 1e6;
+        }
+    }
+
+    private Kill killLeader(Contender contender) {
         Probe probe = new Probe(contender);
         String leader = probe.leader();
         long killedNanos;
@@ -63,13 +104,14 @@ final class Outages {
             killedNanos = System.nanoTime();
             contender.process(leader).kill();
             awaitSteady(writer, killedNanos);
+            awaitSteady(writer, System.nanoTime()); // the first of those writes may have been the old leader's last
             writer.close();
             worked = writer.workedNanos();
         }
         nextNumber += worked.size() + 1; // the write that was given up may have happened: its number is used
         contender.start(leader);
         probe.awaitReady(leader);
-        return longestGapNanos(worked, killedNanos) / 1e6;
+        return new Kill(worked, killedNanos);
     }
 
     /** Waits until writes have gone on for a second after a moment. */

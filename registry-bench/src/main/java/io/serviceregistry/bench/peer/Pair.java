@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.peer;
 
-import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.load.Caller;
 import io.serviceregistry.bench.load.ClosedLoop;
 import io.serviceregistry.bench.load.LoadResult;
@@ -23,7 +22,7 @@ import java.util.stream.Stream;
  * @param peer the other
  * @param say takes lines about what goes on
  */
-record Pair(Contender registry, Contender peer, Consumer<String> say) implements AutoCloseable {
+record Pair(RegistryContender registry, Contender peer, Consumer<String> say) implements AutoCloseable {
     /** Enough that one connection is not what is measured. */
     static final int CONNECTIONS_PER_NODE = 2;
 
@@ -54,7 +53,7 @@ record Pair(Contender registry, Contender peer, Consumer<String> say) implements
      * Load before the first round, until its time is over and so much has been done that a JVM has compiled what it runs:
      * on a busy machine the second comes later. At most six times the time: then it is measured as it is.
      */
-    private void warmUp(Contender contender, String what, List<Caller> callers, double seconds) {
+    private void warmUp(Servers contender, String what, List<Caller> callers, double seconds) {
         long calls = 0;
         for (int turn = 0; turn == 0 || (calls < WARM_CALLS && turn < MAX_WARM_UP_TURNS); turn++) {
             calls += run(contender, what + ", warm-up", callers, 0, seconds)
@@ -70,12 +69,17 @@ record Pair(Contender registry, Contender peer, Consumer<String> say) implements
      */
     List<Comparison> compare(Plan plan, String what, List<Caller> ours, List<Caller> peers) {
         warmUp(registry, what, ours, plan.firstWarmUpSeconds());
-        warmUp(peer, what, peers, plan.firstWarmUpSeconds());
+        return compareWarm(plan, what, ours, peer, peers);
+    }
+
+    /** The same beside other servers, with a registry that has had this load. */
+    List<Comparison> compareWarm(Plan plan, String what, List<Caller> ours, Servers other, List<Caller> peers) {
+        warmUp(other, what, peers, plan.firstWarmUpSeconds());
         List<Run> ofRegistry = new ArrayList<>();
         List<Run> ofPeer = new ArrayList<>();
         for (int round = 0; round < plan.rounds(); round++) {
             ofRegistry.add(run(registry, what, ours, plan.warmUpSeconds(), plan.measureSeconds()));
-            ofPeer.add(run(peer, what, peers, plan.warmUpSeconds(), plan.measureSeconds()));
+            ofPeer.add(run(other, what, peers, plan.warmUpSeconds(), plan.measureSeconds()));
         }
         Comparing runs = (name, unit, better, figure) -> new Comparison(
                 name,
@@ -104,11 +108,10 @@ record Pair(Contender registry, Contender peer, Consumer<String> say) implements
     private record Run(LoadResult load, double serverCpuMicros) {}
 
     /** Runs callers in a closed loop and says what came of it. */
-    private Run run(
-            Contender contender, String what, List<Caller> callers, double warmUpSeconds, double measureSeconds) {
-        long cpuBefore = cpuMicros(contender);
+    private Run run(Servers contender, String what, List<Caller> callers, double warmUpSeconds, double measureSeconds) {
+        long cpuBefore = contender.cpuMicros();
         LoadResult load = ClosedLoop.run(callers, Phases.ofSeconds(warmUpSeconds, measureSeconds));
-        Run run = new Run(load, (cpuMicros(contender) - cpuBefore) / (double) Math.max(1, load.acknowledged()));
+        Run run = new Run(load, (contender.cpuMicros() - cpuBefore) / (double) Math.max(1, load.acknowledged()));
         say.accept("  %s, %s: %,.0f/s, p50 %.2f ms, p99 %.2f ms, CPU of the servers %.0f us%s"
                 .formatted(
                         contender.name(),
@@ -124,12 +127,5 @@ record Pair(Contender registry, Contender peer, Consumer<String> say) implements
     @Override
     public void close() {
         Stream.of(registry, peer).forEach(Contender::close);
-    }
-
-    /** Of all nodes of a system so far. */
-    private static long cpuMicros(Contender contender) {
-        return contender.ids().stream()
-                .mapToLong(id -> ProcessCpu.micros(contender.process(id).pid()))
-                .sum();
     }
 }

@@ -11,6 +11,7 @@ package io.serviceregistry.bench.peer;
  * @param instances what is there when heap and restarts are measured
  * @param restarts of a node of each system
  * @param seed of what is drawn by lot
+ * @param further whether warm nodes are also held against cold ones, a new leader, an echo and ZooKeeper, and left idle
  */
 record Plan(
         int rounds,
@@ -20,14 +21,15 @@ record Plan(
         int kills,
         int instances,
         int restarts,
-        long seed) {
-    /** Less than half an hour for all measures. */
+        long seed,
+        boolean further) {
+    /** Less than an hour for all measures. */
     static Plan full(long seed) {
-        return new Plan(5, 30, 1, 4, 20, 100_000, 5, seed);
+        return new Plan(5, 30, 1, 4, 20, 100_000, 5, seed, true);
     }
 
     /** About five minutes; for a look, not for the record. */
     static Plan quick(long seed) {
-        return new Plan(3, 4, 0.5, 2, 5, 100_000, 1, seed);
+        return new Plan(3, 4, 0.5, 2, 5, 100_000, 1, seed, false);
     }
 }

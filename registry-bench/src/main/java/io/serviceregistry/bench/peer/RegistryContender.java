@@ -18,6 +18,9 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.StatusRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,13 +30,28 @@ import java.util.concurrent.TimeUnit;
 
 /** The service registry of this checkout. */
 final class RegistryContender implements Contender {
+    private final Path directory;
     private final NodeJava java;
     private final RegistryCluster cluster;
     private final String writer = UUID.randomUUID().toString();
 
     RegistryContender(Path directory, NodeJava java) {
+        this.directory = directory;
         this.java = java;
         this.cluster = new RegistryCluster(3, directory, java, "");
+    }
+
+    /** A new directory beside its own, for further servers. */
+    Path beside(String name) {
+        try {
+            return Files.createDirectories(directory.resolveSibling(name));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    NodeJava java() {
+        return java;
     }
 
     @Override

@@ -3,10 +3,17 @@ package io.serviceregistry.bench.size;
 import io.serviceregistry.bench.cluster.DirectoryTree;
 import io.serviceregistry.bench.cluster.Jcmd;
 import io.serviceregistry.bench.cluster.NodeJava;
+import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.load.Caller;
 import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.LoadResult;
+import io.serviceregistry.bench.load.OpenLoop;
+import io.serviceregistry.bench.load.Phases;
 import io.serviceregistry.bench.load.Population;
 import io.serviceregistry.bench.load.RegistryTarget;
+import io.serviceregistry.bench.load.Target;
+import io.serviceregistry.bench.load.Workload;
 import io.serviceregistry.bench.report.Latency;
 import io.serviceregistry.bench.report.Table;
 import io.serviceregistry.bench.size.SnapshotFolder.Written;
@@ -33,6 +40,7 @@ final class SizeRun {
     private static final int CONNECTIONS_PER_NODE = 2;
     private static final Duration TTL = Duration.ofHours(24);
     private static final long PATIENCE_NANOS = Duration.ofMinutes(5).toNanos();
+    private static final double RENEW_SECONDS = 10;
     private static final double MEBI = 1 << 20;
 
     private final RegistryCluster cluster;
@@ -69,9 +77,32 @@ final class SizeRun {
         say.accept("registering %,d instances".formatted(instances));
         long began = System.nanoTime();
         try (RegistryTarget target = new RegistryTarget(cluster.addresses(), CONNECTIONS_PER_NODE, TTL, 1)) {
-            Population.register(target, new InstanceNames(PREFIX), instances);
+            long[] leases = Population.register(target, new InstanceNames(PREFIX), instances);
+            row("registered", "/s", instances / seconds(began));
+            renew(target, leases);
         }
-        row("registered", "/s", instances / seconds(began));
+    }
+
+    /** Each lease every ten seconds, a hundred in a message; one round to warm up, one that counts. */
+    private void renew(RegistryTarget target, long[] leases) {
+        int perMessage = Math.min(100, leases.length);
+        int messages = leases.length / perMessage;
+        List<Caller> callers = Workload.RENEW.callers(
+                target,
+                new Workload.Size(messages, 256, perMessage, 1, Target.Freshness.LOCAL, 1),
+                new InstanceNames(PREFIX),
+                leases);
+        Phases round = Phases.ofSeconds(0, RENEW_SECONDS);
+        OpenLoop.run(callers, messages / RENEW_SECONDS, round);
+        long leader = cluster.process(leader()).pid();
+        long before = ProcessCpu.micros(leader);
+        long began = System.nanoTime();
+        LoadResult renewed = OpenLoop.run(callers, messages / RENEW_SECONDS, round);
+        row(
+                "CPU of the leader while all are renewed every 10 s",
+                "% of a core",
+                (ProcessCpu.micros(leader) - before) / 1e4 / seconds(began));
+        row("renewed", "/s", renewed.items() / seconds(began));
     }
 
     private void snapshot(int perSecond) {

@@ -3,9 +3,21 @@ package io.serviceregistry.bench.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class OutagesTest {
+    @Test
+    void theFirstSecondOfANewLeaderBeginsWhereTheOutageEnds() {
+        List<Long> worked = Stream.of(0L, 2L, 4L, 800L, 830L, 835L, 1_300L, 1_900L)
+                .map(millis -> millis * 1_000_000)
+                .toList();
+        Outages.Kill kill = new Outages.Kill(worked, 3_000_000);
+
+        assertThat(kill.resumedNanos()).isEqualTo(800_000_000);
+        assertThat(kill.p99MillisFrom(kill.resumedNanos())).isEqualTo(465);
+    }
+
     @Test
     void anOutageIsTheTimeBetweenTheWritesAroundTheKill() {
         assertThat(Outages.longestGapNanos(List.of(10L, 20L, 920L, 930L), 25)).isEqualTo(900);

@@ -1,0 +1,104 @@
+package io.serviceregistry.bench.peer;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCalls;
+import io.serviceregistry.bench.cluster.FreePorts;
+import io.serviceregistry.bench.cluster.ServerProcess;
+import io.serviceregistry.bench.load.Channels;
+import io.serviceregistry.bench.load.RegistryTarget;
+import io.serviceregistry.bench.load.Target;
+import io.serviceregistry.proto.v1.DiscoverRequest;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The limit of lookups on this machine: three bare gRPC servers that answer each {@code Discover} with the bytes of one real answer. */
+record Echo(List<ServerProcess> processes, List<String> addresses) implements Servers {
+    /** Returns once all answer as the registry does for this service. */
+    static Echo of(RegistryContender registry, String service) {
+        DiscoverRequest request =
+                DiscoverRequest.newBuilder().setService(service).build();
+        String answer =
+                Base64.getEncoder().encodeToString(ask(registry.addresses().get(0), request));
+        Path directory = registry.beside("echo");
+        List<ServerProcess> processes = new ArrayList<>();
+        List<String> addresses = new ArrayList<>();
+        for (int port : FreePorts.find(3)) {
+            List<String> command = registry.java()
+                    .running(
+                            System.getProperty("java.class.path", ""),
+                            Echo.class.getName(),
+                            Integer.toString(port),
+                            answer);
+            processes.add(ServerProcess.start("echo", command, directory, directory.resolve(port + ".log")));
+            addresses.add("127.0.0.1:" + port);
+        }
+        addresses.forEach(address -> ask(address, request));
+        return new Echo(processes, addresses);
+    }
+
+    private static byte[] ask(String address, DiscoverRequest request) {
+        try (Channels channels = new Channels(List.of(address), 1)) {
+            return DiscoveryServiceGrpc.newBlockingStub(channels.of(0))
+                    .withWaitForReady()
+                    .withDeadlineAfter(2, TimeUnit.MINUTES)
+                    .discover(request)
+                    .toByteArray();
+        }
+    }
+
+    @Override
+    public String name() {
+        return "echo";
+    }
+
+    @Override
+    public Target target(long seed) {
+        return new RegistryTarget(addresses, Pair.CONNECTIONS_PER_NODE, Pair.TTL, seed);
+    }
+
+    /** One server: its port, and its answer in Base64. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        byte[] answer = Base64.getDecoder().decode(arguments[1]);
+        ServerServiceDefinition service = ServerServiceDefinition.builder(DiscoveryServiceGrpc.SERVICE_NAME)
+                .addMethod(
+                        DiscoveryServiceGrpc.getDiscoverMethod().toBuilder(new Unread(), new Unread())
+                                .build(),
+                        ServerCalls.asyncUnaryCall((request, caller) -> {
+                            caller.onNext(answer);
+                            caller.onCompleted();
+                        }))
+                .build();
+        NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0])))
+                .directExecutor()
+                .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW) // without pings, as a node
+                .addService(service)
+                .build()
+                .start()
+                .awaitTermination();
+    }
+
+    /** Sends bytes as they are, and does not look at what comes. */
+    private static final class Unread implements MethodDescriptor.Marshaller<byte[]> {
+        @Override
+        public InputStream stream(byte[] bytes) {
+            return new ByteArrayInputStream(bytes);
+        }
+
+        @Override
+        public byte[] parse(InputStream request) {
+            return new byte[0];
+        }
+    }
+}

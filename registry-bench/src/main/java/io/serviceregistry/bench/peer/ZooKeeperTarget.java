@@ -1,0 +1,162 @@
+package io.serviceregistry.bench.peer;
+
+import io.serviceregistry.bench.load.Caller;
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.SampleInstance;
+import io.serviceregistry.bench.load.Target;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+
+/**
+ * ZooKeeper as a registry: an instance is an ephemeral node below that of its service. A lookup lists these nodes, and reads all in one
+ * request. Callers share six sessions, which spares ZooKeeper the write that each real holder's session costs.
+ */
+final class ZooKeeperTarget implements Target {
+    private static final int SESSION_MILLIS = 40_000;
+
+    private final List<ZooKeeper> sessions = new ArrayList<>();
+    private final long seed;
+
+    /** Blocks until all are connected. */
+    ZooKeeperTarget(List<String> addresses, long seed) {
+        this.seed = seed;
+        for (int i = 0; i < addresses.size() * Pair.CONNECTIONS_PER_NODE; i++) {
+            sessions.add(connect(addresses.get(i % addresses.size())));
+        }
+    }
+
+    private static ZooKeeper connect(String address) {
+        CompletableFuture<Boolean> connected = new CompletableFuture<>();
+        try {
+            ZooKeeper session = new ZooKeeper(address, SESSION_MILLIS, event -> {
+                if (event.getState() == KeeperState.SyncConnected) {
+                    connected.complete(true);
+                }
+            });
+            connected.orTimeout(2, TimeUnit.MINUTES).join();
+            return session;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public Caller registering(int index, InstanceNames names, LongConsumer leases) {
+        ZooKeeper session = sessions.get(index % sessions.size());
+        return completion -> {
+            InstanceNames.Name name = names.next();
+            if (name.number() % InstanceNames.PER_SERVICE == 0) {
+                // Ahead of those who need it, so that a service costs one write and few find it missing.
+                createService(session, names.service(name.number() / InstanceNames.PER_SERVICE + 100));
+            }
+            register(session, name, leases, completion);
+        };
+    }
+
+    private static void register(
+            ZooKeeper session, InstanceNames.Name name, LongConsumer leases, Caller.Completion completion) {
+        session.create(
+                '/' + name.service() + '/' + name.id(),
+                SampleInstance.of(name).build().toByteArray(),
+                Ids.OPEN_ACL_UNSAFE,
+                CreateMode.EPHEMERAL,
+                (code, path, context, created) -> {
+                    if (Code.get(code) == Code.NONODE) {
+                        createService(session, name.service());
+                        register(session, name, leases, completion);
+                    } else if (worked(code, completion)) {
+                        leases.accept(session.getSessionId());
+                        completion.succeeded(1);
+                    }
+                },
+                null);
+    }
+
+    /** Nobody waits for it: the requests of a session take effect in their order. */
+    private static void createService(ZooKeeper session, String service) {
+        session.create(
+                '/' + service,
+                new byte[0],
+                Ids.OPEN_ACL_UNSAFE,
+                CreateMode.PERSISTENT,
+                (code, path, context, created) -> {},
+                null);
+    }
+
+    @Override
+    public Renewals renewals(int index) {
+        throw new UnsupportedOperationException("ZooKeeper's client renews its session by itself");
+    }
+
+    /** After {@code sync} a read is as fresh as ZooKeeper's can be; its leader asks no majority for it. */
+    @Override
+    public Caller discovering(int index, InstanceNames names, int services, Freshness freshness) {
+        ZooKeeper session = sessions.get(index % sessions.size());
+        SplittableRandom order = new SplittableRandom(seed + index);
+        return completion -> {
+            String service = '/' + names.service(order.nextInt(services));
+            if (freshness != Freshness.LOCAL) {
+                session.sync(service, (code, path, context) -> {}, null);
+            }
+            session.getChildren(
+                    service,
+                    false,
+                    (code, path, context, ids) -> {
+                        if (worked(code, completion)) {
+                            read(
+                                    session,
+                                    ids.stream()
+                                            .map(id -> Op.getData(service + '/' + id))
+                                            .toList(),
+                                    completion);
+                        }
+                    },
+                    null);
+        };
+    }
+
+    private static void read(ZooKeeper session, List<Op> instances, Caller.Completion completion) {
+        if (instances.size() != InstanceNames.PER_SERVICE) {
+            completion.failed("INSTANCES_MISSING");
+            return;
+        }
+        session.multi(
+                instances,
+                (code, path, context, results) -> {
+                    if (worked(code, completion)) {
+                        completion.succeeded(1);
+                    }
+                },
+                null);
+    }
+
+    private static boolean worked(int code, Caller.Completion completion) {
+        if (Code.get(code) != Code.OK) {
+            completion.failed(Code.get(code).name());
+        }
+        return Code.get(code) == Code.OK;
+    }
+
+    @Override
+    public void close() {
+        try {
+            for (ZooKeeper session : sessions) {
+                session.close();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

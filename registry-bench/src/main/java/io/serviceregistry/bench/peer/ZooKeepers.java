@@ -1,0 +1,58 @@
+package io.serviceregistry.bench.peer;
+
+import io.serviceregistry.bench.cluster.FreePorts;
+import io.serviceregistry.bench.cluster.ServerProcess;
+import io.serviceregistry.bench.load.Target;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Three servers of Debian's package {@code libzookeeper-java}, with its defaults: it forces each write at a majority too. */
+record ZooKeepers(List<ServerProcess> processes, List<String> addresses) implements Servers {
+    static final Path PROGRAM = Path.of("/usr/share/java/zookeeper.jar");
+    private static final String CONFIG = """
+        tickTime=2000
+        initLimit=10
+        syncLimit=5
+        admin.enableServer=false
+        server.1=127.0.0.1:%d:%d;127.0.0.1:%d
+        server.2=127.0.0.1:%d:%d;127.0.0.1:%d
+        server.3=127.0.0.1:%d:%d;127.0.0.1:%d
+        # ZooKeeper fails on a path of one character.
+        dataDir=./.
+        """;
+
+    /** Starts them on the registry's Java, with its heap. */
+    static ZooKeepers beside(RegistryContender registry) {
+        List<Integer> ports = FreePorts.find(9);
+        List<ServerProcess> processes = new ArrayList<>();
+        List<String> addresses = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            Path directory = registry.beside("zookeeper-" + id);
+            try {
+                Files.writeString(directory.resolve("myid"), Integer.toString(id));
+                Files.writeString(directory.resolve("zoo.cfg"), CONFIG.formatted(ports.toArray()));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            List<String> command = registry.java()
+                    .running(PROGRAM.toString(), "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg");
+            processes.add(ServerProcess.start("zookeeper", command, directory, directory.resolve("log")));
+            addresses.add("127.0.0.1:" + ports.get(3 * id - 1));
+        }
+        return new ZooKeepers(processes, addresses);
+    }
+
+    @Override
+    public String name() {
+        return "ZooKeeper";
+    }
+
+    @Override
+    public Target target(long seed) {
+        return new ZooKeeperTarget(addresses, seed);
+    }
+}
