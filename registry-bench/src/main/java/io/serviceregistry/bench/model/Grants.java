@@ -31,6 +31,13 @@ final class Grants {
                         Scope.of(command.getRegister().getSpec().getKey()));
             case UPDATE ->
                 refusal(caller, Verb.VERB_REGISTER, Scope.of(command.getUpdate().getKey()));
+            case REPORT_CHECK ->
+                command.hasCaller()
+                        ? refusal(
+                                caller,
+                                Verb.VERB_REGISTER,
+                                Scope.of(command.getReportCheck().getKey()))
+                        : Optional.empty();
             case DEREGISTER ->
                 refusal(
                         caller,

@@ -13,6 +13,7 @@ import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.Override;
+import io.serviceregistry.proto.v1.Probe;
 import io.serviceregistry.proto.v1.ReportedStatus;
 import io.serviceregistry.proto.v1.ServiceKey;
 import io.serviceregistry.proto.v1.ZoneKey;
@@ -136,11 +137,37 @@ final class Looks {
         spec.getEndpointsList()
                 .forEach(endpoint -> look.addEndpoints(
                         Endpoint.newBuilder().setName(endpoint.getName()).setUri(endpoint.getUri())));
-        spec.getChecksList()
-                .forEach(check -> look.addChecks(Check.newBuilder()
-                        .setName(check.getName())
-                        .setStatus(CheckStatus.forNumber(check.getStatusValue()))
-                        .setOutput(check.getOutput())));
+        spec.getChecksList().forEach(check -> look.addChecks(check(check)));
+        return look.build();
+    }
+
+    private static Check check(io.serviceregistry.proto.log.v1.Check check) {
+        Check.Builder look = Check.newBuilder()
+                .setName(check.getName())
+                .setStatus(CheckStatus.forNumber(check.getStatusValue()))
+                .setOutput(check.getOutput())
+                .setRemoveAfterMillis(check.getRemoveAfterMillis())
+                .setSinceMillis(check.getSinceMillis());
+        if (check.hasProbe()) {
+            look.setProbe(probe(check.getProbe()));
+        }
+        return look.build();
+    }
+
+    private static Probe probe(io.serviceregistry.proto.log.v1.Probe probe) {
+        Probe.Builder look = Probe.newBuilder()
+                .setKindValue(probe.getKindValue())
+                .setEndpoint(probe.getEndpoint())
+                .setPath(probe.getPath())
+                .setMethod(probe.getMethod())
+                .setBodyContains(probe.getBodyContains())
+                .setSkipVerify(probe.getSkipVerify())
+                .setIntervalMillis(probe.getIntervalMillis())
+                .setTimeoutMillis(probe.getTimeoutMillis())
+                .setSuccesses(probe.getSuccesses())
+                .setFailures(probe.getFailures())
+                .addAllStatuses(probe.getStatusesList());
+        probe.getHeadersList().forEach(header -> look.putHeaders(header.getKey(), Checks.HIDDEN));
         return look.build();
     }
 

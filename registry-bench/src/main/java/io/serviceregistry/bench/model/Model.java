@@ -92,6 +92,15 @@ public final class Model {
             case SET_WIDE_OVERRIDE, CLEAR_WIDE_OVERRIDE -> WIDE_OVERRIDES_LEVEL;
             case SET_GRANT, REVOKE_GRANT, SET_CLOSED -> RIGHTS_LEVEL;
             case RENEW -> command.getRenew().getRightsBefore() == 0 ? State.FIRST_LEVEL : RIGHTS_LEVEL;
+            case REPORT_CHECK, REMOVE_CRITICAL -> Checks.LEVEL;
+            case REGISTER ->
+                Checks.levelOf(
+                        command.getRegister().getSpec().getChecksList(),
+                        command.getRegister().getSpec().hasOrigin());
+            case UPDATE ->
+                Checks.levelOf(
+                        command.getUpdate().getChecks().getChecksList(),
+                        command.getUpdate().hasOrigin());
             default -> State.FIRST_LEVEL;
         };
         if (required > state.level) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.model;
 
+import io.serviceregistry.proto.log.v1.Check;
 import io.serviceregistry.proto.log.v1.ExpireLeases;
 import io.serviceregistry.proto.log.v1.InstanceKey;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
@@ -7,15 +8,19 @@ import io.serviceregistry.proto.log.v1.InstanceSpec;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
 import io.serviceregistry.proto.log.v1.LeaseRef;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
+import io.serviceregistry.proto.log.v1.Origin;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.RegisterInstance;
+import io.serviceregistry.proto.log.v1.RemoveCritical;
 import io.serviceregistry.proto.log.v1.RenewLeases;
 import io.serviceregistry.proto.log.v1.Renewed;
+import io.serviceregistry.proto.log.v1.ReportCheck;
 import io.serviceregistry.proto.log.v1.UpdateInstance;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.Instance;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -35,6 +40,7 @@ final class Step {
     private final Storms storms;
     private final Looks looks;
     private final Grants grants;
+    private final Checks checks;
     private final SortedMap<InstanceName, Touched> touched = new TreeMap<>();
 
     Step(State state, Storms storms, Looks looks, Grants grants) {
@@ -42,6 +48,7 @@ final class Step {
         this.storms = storms;
         this.looks = looks;
         this.grants = grants;
+        this.checks = new Checks(state);
     }
 
     Outcome perform(LoggedCommand command) {
@@ -106,6 +113,8 @@ final class Step {
             case SET_GRANT -> grants.set(command.getSetGrant());
             case REVOKE_GRANT -> grants.revoke(command.getRevokeGrant().getWho());
             case SET_CLOSED -> grants.setClosed(command.getSetClosed().getClosed());
+            case REPORT_CHECK -> report(command.getReportCheck());
+            case REMOVE_CRITICAL -> removeCritical(command.getRemoveCritical());
             case BARRIER, COMPARE_STATES -> Refusals.DONE;
             case COMMAND_NOT_SET ->
                 throw new IllegalArgumentException("a command that the model does not know: " + command);
@@ -137,6 +146,11 @@ final class Step {
         if (refusal.isPresent()) {
             return refusal.get();
         }
+        Optional<InstanceSpec> kept =
+                checks.kept(former.orElse(InstanceRecord.getDefaultInstance()).getSpec(), spec, false);
+        if (kept.isEmpty()) {
+            return Refusals.refused(ErrorReason.ERROR_REASON_PROBE_REFUSED);
+        }
         ChangeReason reason =
                 former.isPresent() ? ChangeReason.CHANGE_REASON_REPLACED : ChangeReason.CHANGE_REASON_REGISTERED;
         touch(name, reason);
@@ -151,7 +165,7 @@ final class Step {
         }
         state.leases.put(leaseId, lease.build());
         state.put(InstanceRecord.newBuilder()
-                .setSpec(spec)
+                .setSpec(kept.get())
                 .setLeaseId(leaseId)
                 .setRegisteredRevision(revisionAfter())
                 .setModifiedRevision(revisionAfter())
@@ -252,9 +266,25 @@ final class Step {
         if (command.getExpectedRevision() != 0 && command.getExpectedRevision() != present) {
             return Refusals.refused(ErrorReason.ERROR_REASON_REVISION_MISMATCH, present);
         }
-        InstanceSpec updated = updated(instance.getSpec(), command);
+        InstanceSpec said = updated(instance.getSpec(), command);
+        Optional<InstanceSpec> kept =
+                command.hasChecks() ? checks.kept(instance.getSpec(), said, true) : Optional.of(said);
+        return kept.map(spec -> setSpec(name, spec)).orElse(Refusals.refused(ErrorReason.ERROR_REASON_PROBE_REFUSED));
+    }
+
+    private Outcome report(ReportCheck command) {
+        InstanceName name = InstanceName.of(command.getKey());
+        return refuseHolder(state.find(name), command.getLeaseId())
+                .or(() -> checks.reported(instance(name).getSpec(), command).map(spec -> setSpec(name, spec)))
+                .orElse(Refusals.refused(ErrorReason.ERROR_REASON_CHECK_NOT_FOUND));
+    }
+
+    private Outcome setSpec(InstanceName name, InstanceSpec updated) {
+        InstanceRecord instance = instance(name);
         if (updated.equals(instance.getSpec())) {
-            return Outcome.newBuilder().setUpdatedRevision(present).build();
+            return Outcome.newBuilder()
+                    .setUpdatedRevision(instance.getModifiedRevision())
+                    .build();
         }
         touch(name, ChangeReason.CHANGE_REASON_UPDATED);
         put(instance.toBuilder().setSpec(updated), ChangeReason.CHANGE_REASON_UPDATED);
@@ -270,10 +300,19 @@ final class Step {
             updated.clearMetadata().addAllMetadata(command.getMetadata().getEntriesList());
         }
         if (command.hasChecks()) {
-            updated.clearChecks().addAllChecks(command.getChecks().getChecksList());
+            updated.clearChecks()
+                    .addAllChecks(command.getChecks().getChecksList().stream()
+                            .sorted(Comparator.comparing(Check::getName))
+                            .toList());
         }
         if (command.getWeight() != 0) {
             updated.setWeight(command.getWeight());
+        }
+        if (command.hasOrigin()) {
+            updated.setOrigin(command.getOrigin());
+        }
+        if (updated.getOrigin().equals(Origin.getDefaultInstance())) {
+            updated.clearOrigin();
         }
         return updated.build();
     }
@@ -369,8 +408,26 @@ final class Step {
         InstanceSpec spec = instance.getSpec();
         if (instance.hasLapsedAtMillis()
                 && spec.hasRemoveAfterMillis()
-                && instance.getLapsedAtMillis() + spec.getRemoveAfterMillis() <= state.nowMillis
-                && !storms.holds(name.service())) {
+                && instance.getLapsedAtMillis() + spec.getRemoveAfterMillis() <= state.nowMillis) {
+            removeUnlessHeld(lease);
+        }
+    }
+
+    private Outcome removeCritical(RemoveCritical command) {
+        if (command.getProposerTerm() == state.term && state.begunTerm == state.term) {
+            for (long leaseId : command.getLeaseIdsList()) {
+                LeaseRecord lease = state.leases.get(leaseId);
+                if (lease != null && checks.isDue(instance(InstanceName.of(lease.getKey())))) {
+                    removeUnlessHeld(lease);
+                }
+            }
+        }
+        return Refusals.DONE;
+    }
+
+    private void removeUnlessHeld(LeaseRecord lease) {
+        InstanceName name = InstanceName.of(lease.getKey());
+        if (!storms.holds(name.service())) {
             touch(name, ChangeReason.CHANGE_REASON_EXPIRED);
             storms.removed(lease.getLeaseId());
             remove(name, lease.getLeaseId());

@@ -15,7 +15,9 @@ import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.ReleaseHold;
+import io.serviceregistry.node.core.command.RemoveCritical;
 import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.RevokeGrant;
 import io.serviceregistry.node.core.command.SetClosed;
@@ -118,6 +120,8 @@ public final class CommandCodec {
             case SET_GRANT -> AccessCodec.setGrant(proto.getSetGrant());
             case REVOKE_GRANT -> AccessCodec.revokeGrant(proto.getRevokeGrant());
             case SET_CLOSED -> AccessCodec.setClosed(proto.getSetClosed());
+            case REPORT_CHECK -> CheckCodec.reportCheck(proto.getReportCheck());
+            case REMOVE_CRITICAL -> CheckCodec.removeCritical(proto.getRemoveCritical());
             case COMMAND_NOT_SET -> throw Fields.corrupt(proto, "command is missing");
         };
     }
@@ -166,8 +170,9 @@ public final class CommandCodec {
                 proto.getExpectedRevision(),
                 ModelCodec.optionalStatus(proto.getStatus(), "UpdateInstance"),
                 proto.hasMetadata() ? ModelCodec.metadata(proto.getMetadata().getEntriesList()) : null,
-                proto.hasChecks() ? ModelCodec.checks(proto.getChecks().getChecksList()) : null,
-                proto.getWeight());
+                proto.hasChecks() ? CheckCodec.checks(proto.getChecks().getChecksList()) : null,
+                proto.getWeight(),
+                proto.hasOrigin() ? ModelCodec.origin(proto.getOrigin()) : null);
     }
 
     private static DeregisterInstance deregister(io.serviceregistry.proto.log.v1.DeregisterInstance proto) {
@@ -317,7 +322,10 @@ public final class CommandCodec {
                 update.setMetadata(Metadata.newBuilder().addAllEntries(ModelCodec.toProto(command.metadata())));
             }
             if (command.checks() != null) {
-                update.setChecks(Checks.newBuilder().addAllChecks(ModelCodec.toProto(command.checks())));
+                update.setChecks(Checks.newBuilder().addAllChecks(CheckCodec.toProto(command.checks())));
+            }
+            if (command.origin() != null) {
+                update.setOrigin(ModelCodec.toProto(command.origin()));
             }
             return proto.setUpdate(update);
         }
@@ -439,6 +447,16 @@ public final class CommandCodec {
         public io.serviceregistry.proto.log.v1.LoggedCommand.Builder setClosed(SetClosed command) {
             return proto.setSetClosed(
                     io.serviceregistry.proto.log.v1.SetClosed.newBuilder().setClosed(command.closed()));
+        }
+
+        @Override
+        public io.serviceregistry.proto.log.v1.LoggedCommand.Builder reportCheck(ReportCheck command) {
+            return proto.setReportCheck(CheckCodec.toProto(command));
+        }
+
+        @Override
+        public io.serviceregistry.proto.log.v1.LoggedCommand.Builder removeCritical(RemoveCritical command) {
+            return proto.setRemoveCritical(CheckCodec.toProto(command));
         }
 
         private static io.serviceregistry.proto.log.v1.InstanceKey key(InstanceKey key) {

@@ -1,11 +1,11 @@
 package io.serviceregistry.node.codec;
 
 import io.serviceregistry.node.core.model.Check;
-import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.proto.log.v1.MetadataEntry;
@@ -49,7 +49,7 @@ final class ModelCodec {
                         .setZone(Fields.text(spec.zone(), "zone"))
                         .setWeight(spec.weight())
                         .setStatus(toProto(spec.status()))
-                        .addAllChecks(toProto(spec.checks()))
+                        .addAllChecks(CheckCodec.toProto(spec.checks()))
                         .setTtlMillis(spec.ttlMillis());
         for (Endpoint endpoint : spec.endpoints()) {
             proto.addEndpoints(io.serviceregistry.proto.log.v1.Endpoint.newBuilder()
@@ -61,6 +61,9 @@ final class ModelCodec {
         }
         if (spec.removeAfterMillis() != InstanceSpec.NEVER_REMOVE) {
             proto.setRemoveAfterMillis(spec.removeAfterMillis());
+        }
+        if (!spec.origin().equals(Origin.NONE)) {
+            proto.setOrigin(toProto(spec.origin()));
         }
         return proto.build();
     }
@@ -83,7 +86,7 @@ final class ModelCodec {
             Fields.requireAscending(formerTag, tag, proto, "tags");
             formerTag = tag;
         }
-        List<Check> checks = checks(proto.getChecksList());
+        List<Check> checks = CheckCodec.checks(proto.getChecksList());
         for (int i = 1; i < checks.size(); i++) {
             if (checks.get(i - 1).name().compareTo(checks.get(i).name()) > 0) {
                 throw Fields.corrupt(proto, "checks are not in the order of their names");
@@ -104,7 +107,8 @@ final class ModelCodec {
                 status(proto.getStatus(), "InstanceSpec"),
                 checks,
                 proto.getTtlMillis(),
-                removeAfterMillis);
+                removeAfterMillis,
+                proto.hasOrigin() ? origin(proto.getOrigin()) : Origin.NONE);
     }
 
     static List<MetadataEntry> toProto(SortedMap<String, String> metadata) {
@@ -135,35 +139,16 @@ final class ModelCodec {
         return metadata;
     }
 
-    static List<io.serviceregistry.proto.log.v1.Check> toProto(List<Check> checks) {
-        List<io.serviceregistry.proto.log.v1.Check> proto = new ArrayList<>(checks.size());
-        for (Check check : checks) {
-            proto.add(io.serviceregistry.proto.log.v1.Check.newBuilder()
-                    .setName(Fields.text(check.name(), "check.name"))
-                    .setStatusValue(check.status().number())
-                    .setOutput(Fields.text(check.output(), "check.output"))
-                    .build());
-        }
-        return proto;
+    static io.serviceregistry.proto.log.v1.Origin toProto(Origin origin) {
+        return io.serviceregistry.proto.log.v1.Origin.newBuilder()
+                .setDoor(Fields.text(origin.door(), "origin.door"))
+                .setDocument(Fields.text(origin.document(), "origin.document"))
+                .build();
     }
 
-    static List<Check> checks(List<io.serviceregistry.proto.log.v1.Check> proto) {
-        List<Check> checks = new ArrayList<>(proto.size());
-        for (io.serviceregistry.proto.log.v1.Check check : proto) {
-            Fields.refuseUnknown(check);
-            checks.add(new Check(check.getName(), checkStatus(check), check.getOutput()));
-        }
-        return checks;
-    }
-
-    private static CheckStatus checkStatus(io.serviceregistry.proto.log.v1.Check check) {
-        return switch (check.getStatus()) {
-            case CHECK_STATUS_PASSING -> CheckStatus.PASSING;
-            case CHECK_STATUS_WARNING -> CheckStatus.WARNING;
-            case CHECK_STATUS_CRITICAL -> CheckStatus.CRITICAL;
-            case CHECK_STATUS_UNSPECIFIED, UNRECOGNIZED ->
-                throw Fields.corrupt(check, "status: " + check.getStatusValue() + " (expected: 1..3)");
-        };
+    static Origin origin(io.serviceregistry.proto.log.v1.Origin proto) {
+        Fields.refuseUnknown(proto);
+        return new Origin(proto.getDoor(), proto.getDocument());
     }
 
     static io.serviceregistry.proto.log.v1.Status toProto(Status status) {

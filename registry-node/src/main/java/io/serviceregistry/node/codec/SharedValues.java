@@ -4,11 +4,14 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.Entry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RegisterInstance;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Metadata;
+import io.serviceregistry.node.core.model.Origin;
+import io.serviceregistry.node.core.model.Probe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -30,6 +33,7 @@ public final class SharedValues {
 
     private final @Nullable String[] texts = new @Nullable String[SLOTS];
     private final @Nullable Metadata[] metadata = new @Nullable Metadata[SLOTS];
+    private final @Nullable Probe[] probes = new @Nullable Probe[SLOTS];
 
     /** An equal entry, in whose commands the parts that the state will keep are shared. */
     public Entry in(Entry entry) {
@@ -48,6 +52,17 @@ public final class SharedValues {
                 && (update.metadata() != null || update.checks() != null)) {
             return with(logged, in(update));
         }
+        if (logged.command() instanceof ReportCheck report) {
+            return with(
+                    logged,
+                    new ReportCheck(
+                            report.key(),
+                            report.leaseId(),
+                            report.name(),
+                            report.status(),
+                            text(report.output()),
+                            report.probe()));
+        }
         return logged;
     }
 
@@ -63,7 +78,8 @@ public final class SharedValues {
                 update.status(),
                 update.metadata() == null ? null : metadata(update.metadata()),
                 update.checks() == null ? null : checks(update.checks()),
-                update.weight());
+                update.weight(),
+                update.origin());
     }
 
     /** An equal spec, which shares all but what is its own: its key, and the addresses of its endpoints. */
@@ -74,6 +90,7 @@ public final class SharedValues {
                 .tags(texts(spec.tags()))
                 .zone(text(spec.zone()))
                 .checks(checks(spec.checks()))
+                .origin(origin(spec.origin()))
                 .build();
     }
 
@@ -94,9 +111,30 @@ public final class SharedValues {
     private List<Check> checks(List<Check> checks) {
         List<Check> same = new ArrayList<>(checks.size());
         for (Check check : checks) {
-            same.add(new Check(text(check.name()), check.status(), text(check.output())));
+            same.add(new Check(
+                    text(check.name()),
+                    check.status(),
+                    text(check.output()),
+                    check.probe() == null ? null : probe(check.probe()),
+                    check.removeAfterMillis(),
+                    check.sinceMillis()));
         }
         return same;
+    }
+
+    private Probe probe(Probe probe) {
+        int slot = slot(probe);
+        Probe known = probes[slot];
+        if (known == null || !known.equals(probe)) {
+            known = probe;
+            probes[slot] = known;
+        }
+        return known;
+    }
+
+    /** Not the document: it is an instance's own, and too large to be kept here after the instance has left. */
+    private Origin origin(Origin origin) {
+        return origin.equals(Origin.NONE) ? Origin.NONE : new Origin(text(origin.door()), origin.document());
     }
 
     private SortedMap<String, String> metadata(SortedMap<String, String> map) {

@@ -3,6 +3,7 @@ package io.serviceregistry.node.door;
 import com.google.rpc.Code;
 import io.serviceregistry.node.auth.OverBudgetException;
 import io.serviceregistry.node.core.command.Rejection;
+import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.MembershipRefusedException;
 import io.serviceregistry.node.replication.NoQuorumException;
@@ -239,6 +240,10 @@ public final class Failures {
             case GRANT_NOT_FOUND -> "there is no such grant or token";
             case TOKEN_EXISTS -> "another token has this name: revoke it, or choose another name";
             case TOO_MANY_GRANTS -> "there are " + rejected.detail() + " grants already";
+            case CHECK_NOT_FOUND -> "the instance has no such check, or the check has another probe";
+            case PROBE_REFUSED ->
+                "a probe names an endpoint that the instance lacks, or is new or changed and has " + Probe.HIDDEN
+                        + " for the value of a header";
             case SERVICE_NOT_HELD -> "the service is not held";
             case TOO_MANY_OVERRIDES -> "there are " + rejected.detail() + " overrides of services and zones already";
             case FEATURE_LEVEL_TOO_LOW ->
@@ -270,6 +275,8 @@ public final class Failures {
                     PERMISSION_DENIED,
                     PERMISSION_CHANGED,
                     GRANT_NOT_FOUND,
+                    CHECK_NOT_FOUND,
+                    PROBE_REFUSED,
                     TOKEN_EXISTS -> "";
         };
         if (!detail.isEmpty()) {
@@ -287,6 +294,7 @@ public final class Failures {
                     ERROR_REASON_LEASE_UNKNOWN,
                     ERROR_REASON_OVERRIDE_NOT_FOUND,
                     ERROR_REASON_GRANT_NOT_FOUND,
+                    ERROR_REASON_CHECK_NOT_FOUND,
                     ERROR_REASON_MEMBER_NOT_FOUND -> new Row(Code.NOT_FOUND, false, NO_RETRY);
             case ERROR_REASON_UNAUTHENTICATED -> new Row(Code.UNAUTHENTICATED, false, NO_RETRY);
             case ERROR_REASON_PERMISSION_DENIED -> new Row(Code.PERMISSION_DENIED, false, NO_RETRY);
@@ -296,6 +304,7 @@ public final class Failures {
                 new Row(Code.ALREADY_EXISTS, false, NO_RETRY);
             case ERROR_REASON_LEASE_REPLACED,
                     ERROR_REASON_SERVICE_NOT_HELD,
+                    ERROR_REASON_PROBE_REFUSED,
                     ERROR_REASON_MEMBERSHIP_REFUSED,
                     ERROR_REASON_FEATURE_LEVEL_TOO_LOW -> new Row(Code.FAILED_PRECONDITION, false, NO_RETRY);
             case ERROR_REASON_REQUEST_TOO_OLD -> new Row(Code.FAILED_PRECONDITION, true, NO_RETRY);

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.StatusOverride;
 import io.serviceregistry.node.door.EnumPairs;
@@ -17,6 +18,7 @@ import io.serviceregistry.proto.v1.Endpoint;
 import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.Override;
 import io.serviceregistry.proto.v1.PastChange;
+import io.serviceregistry.proto.v1.ProbeKind;
 import io.serviceregistry.proto.v1.ReportedStatus;
 import io.serviceregistry.proto.v1.ServiceKey;
 import io.serviceregistry.proto.v1.ZoneKey;
@@ -31,6 +33,8 @@ final class InstanceMapper {
             EnumPairs.toSchema(Status.class, ReportedStatus.class, "REPORTED_STATUS_");
     private static final Map<CheckStatus, io.serviceregistry.proto.v1.CheckStatus> CHECKS =
             EnumPairs.toSchema(CheckStatus.class, io.serviceregistry.proto.v1.CheckStatus.class, "CHECK_STATUS_");
+    private static final Map<Probe.Kind, ProbeKind> PROBE_KINDS =
+            EnumPairs.toSchema(Probe.Kind.class, ProbeKind.class, "PROBE_KIND_");
     private static final Map<ChangeReason, io.serviceregistry.proto.v1.ChangeReason> REASONS =
             EnumPairs.toSchema(ChangeReason.class, io.serviceregistry.proto.v1.ChangeReason.class, "CHANGE_REASON_");
 
@@ -137,10 +141,32 @@ final class InstanceMapper {
     }
 
     private static io.serviceregistry.proto.v1.Check check(Check check) {
-        return io.serviceregistry.proto.v1.Check.newBuilder()
+        io.serviceregistry.proto.v1.Check.Builder mapped = io.serviceregistry.proto.v1.Check.newBuilder()
                 .setName(check.name())
                 .setStatus(EnumPairs.of(CHECKS, check.status()))
                 .setOutput(check.output())
+                .setRemoveAfterMillis(check.removeAfterMillis())
+                .setSinceMillis(check.sinceMillis());
+        if (check.probe() != null) {
+            mapped.setProbe(probe(check.probe().withoutSecrets()));
+        }
+        return mapped.build();
+    }
+
+    private static io.serviceregistry.proto.v1.Probe probe(Probe probe) {
+        return io.serviceregistry.proto.v1.Probe.newBuilder()
+                .setKind(EnumPairs.of(PROBE_KINDS, probe.kind()))
+                .setEndpoint(probe.endpoint())
+                .setPath(probe.path())
+                .setMethod(probe.method())
+                .putAllHeaders(probe.headers())
+                .addAllStatuses(probe.statuses())
+                .setBodyContains(probe.bodyContains())
+                .setSkipVerify(probe.skipVerify())
+                .setIntervalMillis(probe.intervalMillis())
+                .setTimeoutMillis(probe.timeoutMillis())
+                .setSuccesses(probe.successes())
+                .setFailures(probe.failures())
                 .build();
     }
 

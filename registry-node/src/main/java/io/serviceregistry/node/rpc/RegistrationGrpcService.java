@@ -17,6 +17,8 @@ import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
+import io.serviceregistry.proto.v1.ReportCheckRequest;
+import io.serviceregistry.proto.v1.ReportCheckResponse;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.UpdateResponse;
 
@@ -81,6 +83,21 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                         request.hasRequestId() ? RequestMapper.request(request.getRequestId()) : null,
                         RequestMapper.update(request)),
                 updated -> UpdateResponse.newBuilder()
+                        .setHeader(headers.of(updated.position()))
+                        .setModifiedRevision(updated.modifiedRevision())
+                        .build());
+    }
+
+    @Override
+    public void reportCheck(ReportCheckRequest request, StreamObserver<ReportCheckResponse> observer) {
+        UnaryCall.answer(
+                observer,
+                Kind.WRITE,
+                () -> registrations.reportCheck(
+                        Callers.current(),
+                        request.hasRequestId() ? RequestMapper.request(request.getRequestId()) : null,
+                        RequestMapper.report(request)),
+                updated -> ReportCheckResponse.newBuilder()
                         .setHeader(headers.of(updated.position()))
                         .setModifiedRevision(updated.modifiedRevision())
                         .build());

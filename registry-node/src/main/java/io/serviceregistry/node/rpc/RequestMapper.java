@@ -7,12 +7,14 @@ import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeAddresses;
 import io.serviceregistry.node.config.Port;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.ZoneKey;
@@ -39,7 +41,9 @@ import io.serviceregistry.proto.v1.InstanceFilter;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.ListChangesRequest;
+import io.serviceregistry.proto.v1.ProbeKind;
 import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.ReportCheckRequest;
 import io.serviceregistry.proto.v1.ReportedStatus;
 import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
@@ -64,6 +68,8 @@ final class RequestMapper {
             EnumPairs.fromSchema(Status.class, ReportedStatus.class, "REPORTED_STATUS_");
     private static final Map<io.serviceregistry.proto.v1.CheckStatus, CheckStatus> CHECK_STATUSES =
             EnumPairs.fromSchema(CheckStatus.class, io.serviceregistry.proto.v1.CheckStatus.class, "CHECK_STATUS_");
+    private static final Map<ProbeKind, Probe.Kind> PROBE_KINDS =
+            EnumPairs.fromSchema(Probe.Kind.class, ProbeKind.class, "PROBE_KIND_");
     private static final Map<InstanceFilter, Filter> FILTERS =
             EnumPairs.fromSchema(Filter.class, InstanceFilter.class, "INSTANCE_FILTER_");
     private static final Map<Consistency, Level> LEVELS =
@@ -176,6 +182,16 @@ final class RequestMapper {
                 request.hasWeight() ? Integer.toUnsignedLong(request.getWeight()) : null);
     }
 
+    static ReportCheck report(ReportCheckRequest request) {
+        return new ReportCheck(
+                key("key", request.hasKey(), request.getKey()),
+                request.getLeaseId(),
+                request.getName(),
+                known("status", CHECK_STATUSES, request.getStatus(), request.getStatusValue()),
+                request.getOutput(),
+                request.hasProbe() ? probe("probe", request.getProbe()) : null);
+    }
+
     static long[] leaseIds(List<Long> leaseIds) {
         long[] ids = new long[leaseIds.size()];
         for (int i = 0; i < ids.length; i++) {
@@ -259,11 +275,35 @@ final class RequestMapper {
         List<Check> mapped = new ArrayList<>(checks.size());
         for (int i = 0; i < checks.size(); i++) {
             io.serviceregistry.proto.v1.Check check = checks.get(i);
-            CheckStatus status =
-                    known(path + '[' + i + "].status", CHECK_STATUSES, check.getStatus(), check.getStatusValue());
-            mapped.add(new Check(check.getName(), status, check.getOutput()));
+            String field = path + '[' + i + ']';
+            CheckStatus status = check.hasProbe() && check.getStatusValue() == 0
+                    ? CheckStatus.CRITICAL
+                    : known(field + ".status", CHECK_STATUSES, check.getStatus(), check.getStatusValue());
+            mapped.add(new Check(
+                    check.getName(),
+                    status,
+                    check.getOutput(),
+                    check.hasProbe() ? probe(field + ".probe", check.getProbe()) : null,
+                    check.getRemoveAfterMillis(),
+                    Check.UNDATED));
         }
         return mapped;
+    }
+
+    private static Probe probe(String path, io.serviceregistry.proto.v1.Probe probe) {
+        return new Probe(
+                known(path + ".kind", PROBE_KINDS, probe.getKind(), probe.getKindValue()),
+                probe.getEndpoint(),
+                probe.getPath(),
+                probe.getMethod(),
+                new TreeMap<>(probe.getHeadersMap()),
+                probe.getStatusesList(),
+                probe.getBodyContains(),
+                probe.getSkipVerify(),
+                probe.getIntervalMillis(),
+                probe.getTimeoutMillis(),
+                probe.getSuccesses(),
+                probe.getFailures());
     }
 
     private static LeaseTerms lease(String path, LeasePolicy lease) {

@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.ReleaseHold;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.RevokeGrant;
 import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.command.SetGrant;
@@ -68,6 +69,9 @@ record Audit(Optional<AuditLog> log, Identity caller, Supplier<String> what) {
         }
         if (command instanceof UpdateInstance update) {
             return "update " + update.key() + (update.status() == null ? "" : " to " + update.status());
+        }
+        if (command instanceof ReportCheck report) {
+            return "report check " + report.name() + " of " + report.key() + " as " + report.status();
         }
         if (command instanceof DeregisterInstance deregister) {
             return "deregister " + deregister.key();

@@ -1,21 +1,25 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.ZoneKey;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The rules of everything that callers say of instances. What comes out of here is valid, with the defaults filled in;
@@ -73,7 +77,7 @@ final class InstanceRules {
     }
 
     static InstanceSpec spec(String path, InstanceDraft draft) {
-        return new InstanceSpec(
+        InstanceSpec spec = new InstanceSpec(
                 key(path + ".key", draft.key()),
                 endpoints(path + ".endpoints", draft.endpoints()),
                 metadata(path + ".metadata", draft.metadata()),
@@ -83,14 +87,18 @@ final class InstanceRules {
                 draft.status() == null ? Status.UP : draft.status(),
                 checks(path + ".checks", draft.checks()),
                 draft.lease().checkedTtlMillis(path + ".lease"),
-                draft.lease().checkedRemoveAfterMillis(path + ".lease"));
+                draft.lease().checkedRemoveAfterMillis(path + ".lease"),
+                origin(path + ".origin", draft.origin()));
+        ProbeRules.requireTargets(path + ".checks", draft.checks(), spec.endpoints());
+        return spec;
     }
 
     static UpdateInstance update(InstanceUpdate update) {
         if (update.status() == null
                 && update.metadata() == null
                 && update.checks() == null
-                && update.weight() == null) {
+                && update.weight() == null
+                && update.origin() == null) {
             throw InvalidFieldException.noting(
                     "status", "absent", "at least one of status, metadata, checks and weight");
         }
@@ -101,7 +109,18 @@ final class InstanceRules {
                 update.status(),
                 update.metadata() == null ? null : metadata("metadata.entries", update.metadata()),
                 update.checks() == null ? null : checks("checks.checks", update.checks()),
-                update.weight() == null ? UpdateInstance.KEEP_WEIGHT : weight("weight", update.weight()));
+                update.weight() == null ? UpdateInstance.KEEP_WEIGHT : weight("weight", update.weight()),
+                update.origin() == null ? null : origin("origin", update.origin()));
+    }
+
+    static ReportCheck report(ReportCheck report) {
+        return new ReportCheck(
+                key("key", report.key()),
+                leaseId("lease_id", report.leaseId()),
+                FieldRules.name("name", report.name(), MAX_SHORT_NAME_BYTES),
+                report.status(),
+                FieldRules.text("output", report.output(), MAX_OUTPUT_BYTES),
+                report.probe() == null ? null : ProbeRules.probe("probe", report.probe()));
     }
 
     /** A lease that may be left out. */
@@ -153,6 +172,7 @@ final class InstanceRules {
 
     private static List<Check> checks(String path, List<Check> checks) {
         FieldRules.count(path, checks.size(), MAX_CHECKS);
+        List<Check> valid = new ArrayList<>(checks.size());
         Set<String> names = new HashSet<>();
         for (int i = 0; i < checks.size(); i++) {
             Check check = checks.get(i);
@@ -161,8 +181,31 @@ final class InstanceRules {
             if (!names.add(check.name())) {
                 throw new InvalidFieldException(field + ".name", check.name(), "unique within the instance");
             }
-            FieldRules.text(field + ".output", check.output(), MAX_OUTPUT_BYTES);
+            valid.add(new Check(
+                    check.name(),
+                    check.status(),
+                    FieldRules.text(field + ".output", check.output(), MAX_OUTPUT_BYTES),
+                    check.probe() == null ? null : ProbeRules.probe(field + ".probe", check.probe()),
+                    FieldRules.number(
+                            field + ".remove_after_millis",
+                            check.removeAfterMillis(),
+                            0,
+                            LeaseTerms.MAX_REMOVE_AFTER_MILLIS),
+                    Check.UNDATED));
         }
-        return checks;
+        ProbeRules.requireRoom(
+                path,
+                valid.stream()
+                        .flatMap(check -> Stream.ofNullable(check.probe()))
+                        .toList());
+        return valid;
+    }
+
+    private static Origin origin(String path, Origin origin) {
+        if (!origin.equals(Origin.NONE)) {
+            FieldRules.name(path + ".door", origin.door(), MAX_SHORT_NAME_BYTES);
+            FieldRules.text(path + ".document", origin.document(), Origin.MAX_DOCUMENT_BYTES);
+        }
+        return origin;
     }
 }

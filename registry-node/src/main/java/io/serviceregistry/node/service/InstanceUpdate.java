@@ -2,6 +2,7 @@ package io.serviceregistry.node.service;
 
 import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.Status;
 import java.util.List;
 import java.util.Map;
@@ -20,4 +21,17 @@ public record InstanceUpdate(
         @Nullable Status status,
         @Nullable Map<String, String> metadata,
         @Nullable List<Check> checks,
-        @Nullable Long weight) {}
+        @Nullable Long weight,
+        @Nullable Origin origin) {
+    /** One that leaves the origin. */
+    public InstanceUpdate(
+            InstanceKey key,
+            long leaseId,
+            long expectedRevision,
+            @Nullable Status status,
+            @Nullable Map<String, String> metadata,
+            @Nullable List<Check> checks,
+            @Nullable Long weight) {
+        this(key, leaseId, expectedRevision, status, metadata, checks, weight, null);
+    }
+}

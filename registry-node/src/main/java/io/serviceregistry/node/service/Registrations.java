@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.command.UpdateInstance;
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What owners do: register, renew, update, deregister. Thread-safe, never blocks.
+ * What owners do: register, renew, update, report checks, deregister. Thread-safe, never blocks.
  *
  * <p>Every method throws {@link InvalidFieldException} or {@link NotServingException} at once, before anything is proposed,
  * or answers with a future that completes as {@code Writes} says; a refusal by the state is a {@link RejectedException}. A null
@@ -89,12 +90,15 @@ public final class Registrations {
         UpdateInstance command = InstanceRules.update(update);
         return submissions
                 .submit(caller, Action.REGISTER, lane(command.status()), checked, command)
-                .thenApply(result -> {
-                    if (result.outcome() instanceof Outcome.Updated updated) {
-                        return new Updated(result.position(), updated.modifiedRevision());
-                    }
-                    throw unexpected(result);
-                });
+                .thenApply(Registrations::updated);
+    }
+
+    /** Changes the result of one check of an instance. */
+    public CompletableFuture<Updated> reportCheck(Caller caller, @Nullable RequestId request, ReportCheck report) {
+        RequestId checked = checked(request);
+        return submissions
+                .submit(caller, Action.REGISTER, Lane.REGISTRATION, checked, InstanceRules.report(report))
+                .thenApply(Registrations::updated);
     }
 
     /** Removes an instance; {@code leaseId} is the lease that must hold it, 0 means any. */
@@ -136,6 +140,13 @@ public final class Registrations {
             }
         }
         return sorted;
+    }
+
+    private static Updated updated(Result result) {
+        if (result.outcome() instanceof Outcome.Updated updated) {
+            return new Updated(result.position(), updated.modifiedRevision());
+        }
+        throw unexpected(result);
     }
 
     private static long leaseId(Result result) {

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.Probe;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class InstanceSize {
     /** Keys, numbers and objects. */
     private static final int FIXED_BYTES = 300;
+
+    /** The numbers of a probe, with as many statuses as it may have. */
+    private static final int PROBE_BYTES = 100;
 
     private InstanceSize() {}
 
@@ -20,7 +24,8 @@ final class InstanceSize {
             return 0;
         }
         InstanceSpec spec = view.instance().spec();
-        int bytes = FIXED_BYTES + spec.zone().length();
+        int bytes =
+                FIXED_BYTES + spec.zone().length() + spec.origin().document().length();
         for (Endpoint endpoint : spec.endpoints()) {
             bytes += endpoint.name().length() + endpoint.uri().length();
         }
@@ -32,6 +37,12 @@ final class InstanceSize {
         }
         for (Check check : spec.checks()) {
             bytes += check.name().length() + check.output().length();
+            if (check.probe() != null) {
+                // Watchers get a word for each value, which may be the longer.
+                bytes += PROBE_BYTES
+                        + check.probe().characters()
+                        + check.probe().headers().size() * Probe.HIDDEN.length();
+            }
         }
         return bytes;
     }

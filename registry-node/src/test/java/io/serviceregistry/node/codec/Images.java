@@ -191,6 +191,7 @@ final class Images {
         outcomes.add(new Outcome.Renewed(List.of(14L, 16L), List.of(9L), List.of(3L, 4L)));
         for (Rejection reason : Rejection.values()) {
             if ((featureLevel < FeatureLevel.WIDE_OVERRIDES && SINCE_WIDE_OVERRIDES.contains(reason))
+                    || (featureLevel < FeatureLevel.PROBES && reason.number() >= Rejection.CHECK_NOT_FOUND.number())
                     || (featureLevel < FeatureLevel.RIGHTS && reason.number() >= Rejection.UNAUTHENTICATED.number())) {
                 continue;
             }

@@ -26,7 +26,9 @@ public sealed interface Command extends Fingerprint.Part
                 RaiseFeatureLevel,
                 SetGrant,
                 RevokeGrant,
-                SetClosed {
+                SetClosed,
+                ReportCheck,
+                RemoveCritical {
     /** The feature level since which it may be in the log: in a state below it is refused, for a member may not understand it. */
     default int requiredLevel() {
         return FeatureLevel.FIRST;
@@ -75,5 +77,9 @@ public sealed interface Command extends Fingerprint.Part
         R revokeGrant(RevokeGrant command);
 
         R setClosed(SetClosed command);
+
+        R reportCheck(ReportCheck command);
+
+        R removeCritical(RemoveCritical command);
     }
 }

@@ -2,8 +2,11 @@ package io.serviceregistry.node.core.command;
 
 import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.model.Check;
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Origin;
 
 /**
  * Registers an instance: grants a lease and fences the holder of the former one.
@@ -31,6 +34,13 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
         int number() {
             return number;
         }
+    }
+
+    @Override
+    public int requiredLevel() {
+        boolean plain =
+                spec.origin().equals(Origin.NONE) && spec.checks().stream().allMatch(Check::isPlain);
+        return plain ? FeatureLevel.FIRST : FeatureLevel.PROBES;
     }
 
     @Override

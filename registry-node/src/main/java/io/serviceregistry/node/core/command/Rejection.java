@@ -35,7 +35,11 @@ public enum Rejection {
     GRANT_NOT_FOUND(35),
     TOKEN_EXISTS(36),
     /** Detail: the limit. */
-    TOO_MANY_GRANTS(37);
+    TOO_MANY_GRANTS(37),
+    /** Or the check has another probe than the one that was run. */
+    CHECK_NOT_FOUND(38),
+    /** A probe has no endpoint, or a hidden value that stands for none. */
+    PROBE_REFUSED(39);
 
     private final int number;
 

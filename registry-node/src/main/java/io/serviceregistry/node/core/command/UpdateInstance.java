@@ -3,9 +3,11 @@ package io.serviceregistry.node.core.command;
 import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.Check;
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.Status;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,10 +26,23 @@ public record UpdateInstance(
         @Nullable Status status,
         @Nullable SortedMap<String, String> metadata,
         @Nullable List<Check> checks,
-        int weight)
+        int weight,
+        @Nullable Origin origin)
         implements Command {
     public static final long ANY = 0;
     public static final int KEEP_WEIGHT = 0;
+
+    /** One that leaves the origin. */
+    public UpdateInstance(
+            InstanceKey key,
+            long leaseId,
+            long expectedRevision,
+            @Nullable Status status,
+            @Nullable SortedMap<String, String> metadata,
+            @Nullable List<Check> checks,
+            int weight) {
+        this(key, leaseId, expectedRevision, status, metadata, checks, weight, null);
+    }
 
     /** What the instance says of itself after this command. */
     public InstanceSpec appliedTo(InstanceSpec spec) {
@@ -35,7 +50,14 @@ public record UpdateInstance(
         result = status == null ? result : result.withStatus(status);
         result = metadata == null ? result : result.withMetadata(metadata);
         result = checks == null ? result : result.withChecks(checks);
+        result = origin == null ? result : result.toBuilder().origin(origin).build();
         return weight == KEEP_WEIGHT ? result : result.withWeight(weight);
+    }
+
+    @Override
+    public int requiredLevel() {
+        boolean plain = origin == null && (checks == null || checks.stream().allMatch(Check::isPlain));
+        return plain ? FeatureLevel.FIRST : FeatureLevel.PROBES;
     }
 
     @Override
@@ -60,6 +82,9 @@ public record UpdateInstance(
         }
         if (checks != null) {
             fingerprint.addAll(checks, checks.size());
+        }
+        if (origin != null) {
+            fingerprint.add(origin);
         }
     }
 }

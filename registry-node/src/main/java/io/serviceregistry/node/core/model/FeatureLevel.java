@@ -17,8 +17,11 @@ public final class FeatureLevel {
     /** Since this level commands name their caller, grants judge them, and a history keeps who changed what. */
     public static final int RIGHTS = 4;
 
+    /** Since this level checks are dated, may have probes and may remove their instance; and an instance may have an origin. */
+    public static final int PROBES = 5;
+
     /** The highest level that this version understands. A level is never given another meaning. */
-    public static final int NEWEST = RIGHTS;
+    public static final int NEWEST = PROBES;
 
     private FeatureLevel() {}
 }

@@ -22,6 +22,7 @@ public record Instance(
         long lapsedAtMillis)
         implements Fingerprint.Part {
     public static final long NOT_LAPSED = -1;
+    public static final long NO_REMOVAL = Long.MAX_VALUE;
 
     /** A new registration. */
     public static Instance registered(InstanceSpec spec, long leaseId, Moment at, ChangeReason reason) {
@@ -44,6 +45,15 @@ public record Instance(
         return lapsed()
                 && spec.removeAfterMillis() != InstanceSpec.NEVER_REMOVE
                 && lapsedAtMillis + spec.removeAfterMillis() <= nowMillis;
+    }
+
+    /** The registry time from which a critical check removes it; {@link #NO_REMOVAL} while none threatens. */
+    public long criticalRemovalAtMillis(long graceUntilMillis) {
+        return spec.checks().stream()
+                .filter(Check::threatens)
+                .mapToLong(check -> check.removesAtMillis(registeredAtMillis, graceUntilMillis))
+                .min()
+                .orElse(NO_REMOVAL);
     }
 
     /** The same instance with another spec. */

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.model;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -21,7 +22,8 @@ public record InstanceSpec(
         Status status,
         List<Check> checks,
         long ttlMillis,
-        long removeAfterMillis)
+        long removeAfterMillis,
+        Origin origin)
         implements Fingerprint.Part {
     public static final long NO_TTL = 0;
     public static final long NEVER_REMOVE = -1;
@@ -40,6 +42,21 @@ public record InstanceSpec(
         if (removeAfterMillis < NEVER_REMOVE) {
             throw new IllegalArgumentException("removeAfterMillis: " + removeAfterMillis + " (expected: >= -1)");
         }
+    }
+
+    /** One without an origin. */
+    public InstanceSpec(
+            InstanceKey key,
+            List<Endpoint> endpoints,
+            SortedMap<String, String> metadata,
+            List<String> tags,
+            String zone,
+            int weight,
+            Status status,
+            List<Check> checks,
+            long ttlMillis,
+            long removeAfterMillis) {
+        this(key, endpoints, metadata, tags, zone, weight, status, checks, ttlMillis, removeAfterMillis, Origin.NONE);
     }
 
     private static List<Check> sorted(List<Check> checks) {
@@ -62,7 +79,13 @@ public record InstanceSpec(
                 .status(status)
                 .checks(checks)
                 .ttlMillis(ttlMillis)
-                .removeAfterMillis(removeAfterMillis);
+                .removeAfterMillis(removeAfterMillis)
+                .origin(origin);
+    }
+
+    /** The check of a name. */
+    public Optional<Check> findCheck(String name) {
+        return checks.stream().filter(check -> check.name().equals(name)).findFirst();
     }
 
     /** This spec with another status. */
@@ -98,6 +121,9 @@ public record InstanceSpec(
                 .addAll(checks, checks.size())
                 .add(ttlMillis)
                 .add(removeAfterMillis);
+        if (!origin.equals(Origin.NONE)) {
+            fingerprint.add(-1).add(origin);
+        }
     }
 
     /**
@@ -115,6 +141,7 @@ public record InstanceSpec(
         private List<Check> checks = List.of();
         private long ttlMillis = NO_TTL;
         private long removeAfterMillis = NEVER_REMOVE;
+        private Origin origin = Origin.NONE;
 
         private Builder(InstanceKey key) {
             this.key = key;
@@ -170,9 +197,14 @@ public record InstanceSpec(
             return this;
         }
 
+        public Builder origin(Origin value) {
+            origin = value;
+            return this;
+        }
+
         public InstanceSpec build() {
             return new InstanceSpec(
-                    key, endpoints, metadata, tags, zone, weight, status, checks, ttlMillis, removeAfterMillis);
+                    key, endpoints, metadata, tags, zone, weight, status, checks, ttlMillis, removeAfterMillis, origin);
         }
     }
 }

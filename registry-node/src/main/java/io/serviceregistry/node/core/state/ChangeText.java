@@ -1,10 +1,13 @@
 package io.serviceregistry.node.core.state;
 
 import io.serviceregistry.node.core.change.Change;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.StatusOverride;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What the history says of a change beside its reason. The words are in the digest: others need another feature level. */
@@ -14,6 +17,12 @@ final class ChangeText {
     static String of(Change change) {
         InstanceView before = change.before();
         InstanceView after = change.after();
+        if (before != null && change.reason() == ChangeReason.EXPIRED) {
+            return before.instance().spec().checks().stream()
+                    .filter(Check::threatens)
+                    .map(check -> "check " + check.name() + " was CRITICAL")
+                    .collect(Collectors.joining(", "));
+        }
         if (before == null || after == null) {
             return "";
         }
@@ -37,9 +46,24 @@ final class ChangeText {
             changed.add("metadata");
         }
         if (!before.checks().equals(after.checks())) {
-            changed.add("checks");
+            changed.add(ofChecks(before, after));
+        }
+        if (!before.origin().equals(after.origin())) {
+            changed.add("origin");
         }
         return changed.toString();
+    }
+
+    /** Names dated checks alone: below their feature level the word is "checks". */
+    private static String ofChecks(InstanceSpec before, InstanceSpec after) {
+        StringJoiner turned = new StringJoiner(", ").setEmptyValue("checks");
+        for (Check check : after.checks()) {
+            before.findCheck(check.name())
+                    .filter(former -> former.status() != check.status() && check.sinceMillis() != Check.UNDATED)
+                    .ifPresent(former ->
+                            turned.add("check " + check.name() + ' ' + former.status() + " to " + check.status()));
+        }
+        return turned.toString();
     }
 
     private static String ofOverride(@Nullable StatusOverride override) {

@@ -17,13 +17,16 @@ import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.core.command.ReleaseHold;
+import io.serviceregistry.node.core.command.RemoveCritical;
 import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.RevokeGrant;
 import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.ClusterSettings;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Instance;
@@ -105,12 +108,18 @@ final class Execution implements Command.Visitor<Outcome> {
         if (refusal != null) {
             return refusal;
         }
+        InstanceSpec said = keepsFindings()
+                ? Findings.afterRegistration(former == null ? null : former.spec(), command.spec(), nowMillis)
+                : command.spec();
+        if (!Findings.canBeProbed(said)) {
+            return Outcome.rejected(Rejection.PROBE_REFUSED);
+        }
         touch(key, former == null ? ChangeReason.REGISTERED : ChangeReason.REPLACED);
         if (former != null) {
             leases.replace(former.leaseId(), key);
             governor.recovered(former.leaseId());
         }
-        InstanceSpec spec = command.spec().toBuilder()
+        InstanceSpec spec = said.toBuilder()
                 .key(former == null ? catalog.sharing(key) : former.key())
                 .build();
         Lease lease = leases.grant(spec.key(), spec.ttlMillis(), nowMillis);
@@ -195,10 +204,35 @@ final class Execution implements Command.Visitor<Outcome> {
             return new Outcome.Rejected(Rejection.REVISION_MISMATCH, instance.modifiedRevision());
         }
         InstanceSpec updated = command.appliedTo(instance.spec());
+        if (keepsFindings() && command.checks() != null) {
+            updated = Findings.afterUpdate(instance.spec(), updated, nowMillis);
+        }
+        return Findings.canBeProbed(updated) ? change(instance, updated) : Outcome.rejected(Rejection.PROBE_REFUSED);
+    }
+
+    private boolean keepsFindings() {
+        return featureLevel >= FeatureLevel.PROBES;
+    }
+
+    @Override
+    public Outcome reportCheck(ReportCheck command) {
+        Instance instance = catalog.find(command.key());
+        Outcome refusal = refuseHolder(instance, command.leaseId());
+        if (refusal != null || instance == null) {
+            return refusal == null ? Outcome.rejected(Rejection.INSTANCE_NOT_FOUND) : refusal;
+        }
+        Check check = instance.spec().findCheck(command.name()).orElse(null);
+        if (check == null || (command.probe() != null && !check.hasProbe(command.probe()))) {
+            return Outcome.rejected(Rejection.CHECK_NOT_FOUND);
+        }
+        return change(instance, Findings.afterReport(instance.spec(), command, nowMillis));
+    }
+
+    private Outcome change(Instance instance, InstanceSpec updated) {
         if (updated.equals(instance.spec())) {
             return new Outcome.Updated(instance.modifiedRevision());
         }
-        touch(command.key(), ChangeReason.UPDATED);
+        touch(instance.key(), ChangeReason.UPDATED);
         catalog.put(instance.updated(updated, moment));
         return new Outcome.Updated(moment.revision());
     }
@@ -266,6 +300,20 @@ final class Execution implements Command.Visitor<Outcome> {
         catalog.put(lapsed);
         governor.lapsed(lease, judgesPlaces() ? instance.spec().zone() : Places.REGISTRY, nowMillis);
         return lapsed;
+    }
+
+    @Override
+    public Outcome removeCritical(RemoveCritical command) {
+        if (command.proposerTerm() != term || begunTerm != term) {
+            return Outcome.DONE;
+        }
+        for (long leaseId : command.leaseIds()) {
+            Lease lease = leases.find(leaseId);
+            if (lease != null && instanceOf(lease).criticalRemovalAtMillis(graceUntilMillis) <= nowMillis) {
+                removeUnlessHeld(instanceOf(lease));
+            }
+        }
+        return Outcome.DONE;
     }
 
     private void removeUnlessHeld(Instance instance) {

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.access.Rights;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.Rejection;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.core.model.Fingerprint;
@@ -38,8 +39,10 @@ final class Grants {
         if (logged.caller() != null) {
             return logged.caller();
         }
-        boolean ofALeader = logged.command() instanceof SetClosed mode && mode.closed();
-        return ofALeader || logged.command().need() == null ? null : Identity.anonymous("");
+        // Every node that knows these commands names their callers.
+        boolean ofANode = logged.command() instanceof ReportCheck
+                || (logged.command() instanceof SetClosed mode && mode.closed());
+        return ofANode || logged.command().need() == null ? null : Identity.anonymous("");
     }
 
     /** Why the caller of a command may not have it; null when he may. */

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.access.Access;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
@@ -89,7 +90,10 @@ public final class Restoration {
 
     private Instance restored(Instance instance) {
         return new Instance(
-                instance.spec(),
+                instance.spec()
+                        .withChecks(instance.spec().checks().stream()
+                                .map(this::restored)
+                                .toList()),
                 instance.leaseId(),
                 instance.registeredRevision(),
                 instance.modifiedRevision(),
@@ -98,6 +102,10 @@ public final class Restoration {
                 instance.reason(),
                 instance.lapses(),
                 instance.lapsed() ? nowMillis : Instance.NOT_LAPSED);
+    }
+
+    private Check restored(Check check) {
+        return check.isPlain() ? check : check.since(later(check.sinceMillis()));
     }
 
     /** A lapsed lease stays lapsed until it is renewed: that it is behind its deadline is how a renewal knows. */

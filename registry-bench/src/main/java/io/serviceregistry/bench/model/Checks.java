@@ -1,0 +1,129 @@
+package io.serviceregistry.bench.model;
+
+import io.serviceregistry.proto.log.v1.Check;
+import io.serviceregistry.proto.log.v1.CheckStatus;
+import io.serviceregistry.proto.log.v1.Endpoint;
+import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.InstanceSpec;
+import io.serviceregistry.proto.log.v1.Probe;
+import io.serviceregistry.proto.log.v1.ReportCheck;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks from feature level 5 on: what is kept of them, and when they remove their instance. */
+final class Checks {
+    static final int LEVEL = 5;
+    static final String HIDDEN = "(hidden)";
+
+    private static final long TIME_TO_REPORT_MILLIS = 60_000;
+
+    private final State state;
+
+    Checks(State state) {
+        this.state = state;
+    }
+
+    /** The level that a registration or an update needs. */
+    static int levelOf(List<Check> checks, boolean hasOrigin) {
+        return hasOrigin
+                        || checks.stream()
+                                .anyMatch(check -> check.hasProbe()
+                                        || check.getRemoveAfterMillis() != 0
+                                        || check.getSinceMillis() != 0)
+                ? LEVEL
+                : State.FIRST_LEVEL;
+    }
+
+    /** What is kept of the checks that an owner says; empty when a probe is refused. */
+    Optional<InstanceSpec> kept(InstanceSpec former, InstanceSpec said, boolean byUpdate) {
+        if (state.level < LEVEL) {
+            return Optional.of(said);
+        }
+        InstanceSpec.Builder kept = said.toBuilder().clearChecks();
+        for (Check check : said.getChecksList()) {
+            Check known = find(former, check.getName()).orElse(Check.getDefaultInstance());
+            Probe probe = check.getProbe();
+            if (!check.hasProbe()) {
+                kept.addChecks(byUpdate && known.hasProbe() ? known : dated(check, known));
+            } else if (has(known, probe) && address(former, probe).equals(address(said, probe))) {
+                kept.addChecks(known.toBuilder().setRemoveAfterMillis(check.getRemoveAfterMillis()));
+            } else if (address(said, probe).isEmpty()
+                    || probe.getHeadersList().stream()
+                            .anyMatch(header -> header.getValue().equals(HIDDEN))) {
+                return Optional.empty();
+            } else {
+                kept.addChecks(check.toBuilder().setSinceMillis(state.nowMillis));
+            }
+        }
+        return Optional.of(kept.build());
+    }
+
+    /** The instance after a report; empty when it has no such check. */
+    Optional<InstanceSpec> reported(InstanceSpec spec, ReportCheck report) {
+        return find(spec, report.getName())
+                .filter(check -> !report.hasProbe() || has(check, report.getProbe()))
+                .map(check -> {
+                    long sinceMillis =
+                            check.getStatus() == report.getStatus() ? check.getSinceMillis() : state.nowMillis;
+                    Check.Builder next = check.toBuilder()
+                            .setStatus(report.getStatus())
+                            .setOutput(report.getOutput())
+                            .setSinceMillis(sinceMillis);
+                    return spec.toBuilder()
+                            .setChecks(spec.getChecksList().indexOf(check), next)
+                            .build();
+                });
+    }
+
+    /** True when one of its checks has been critical for long enough, and has had its chance to pass. */
+    boolean isDue(InstanceRecord instance) {
+        return instance.getSpec().getChecksList().stream()
+                .filter(Checks::threatens)
+                .anyMatch(check -> {
+                    long criticalMillis =
+                            state.nowMillis - Math.max(check.getSinceMillis(), instance.getRegisteredAtMillis());
+                    return criticalMillis >= check.getRemoveAfterMillis()
+                            && Math.min(criticalMillis, state.nowMillis - state.graceUntilMillis)
+                                    >= chanceMillis(check);
+                });
+    }
+
+    private static long chanceMillis(Check check) {
+        Probe probe = check.getProbe();
+        return check.hasProbe()
+                ? probe.getIntervalMillis()
+                        + probe.getSuccesses() * (probe.getIntervalMillis() + probe.getTimeoutMillis())
+                : Math.min(check.getRemoveAfterMillis(), TIME_TO_REPORT_MILLIS);
+    }
+
+    private Check dated(Check check, Check known) {
+        boolean goesOn = check.getStatus() == known.getStatus() && (known.getSinceMillis() != 0 || !threatens(check));
+        return check.toBuilder()
+                .setSinceMillis(goesOn ? known.getSinceMillis() : state.nowMillis)
+                .build();
+    }
+
+    private static boolean threatens(Check check) {
+        return check.getStatus() == CheckStatus.CHECK_STATUS_CRITICAL && check.getRemoveAfterMillis() != 0;
+    }
+
+    private static Optional<Check> find(InstanceSpec spec, String name) {
+        return spec.getChecksList().stream()
+                .filter(check -> check.getName().equals(name))
+                .findFirst();
+    }
+
+    private static boolean has(Check check, Probe probe) {
+        Probe.Builder shown = check.getProbe().toBuilder();
+        shown.getHeadersBuilderList().forEach(header -> header.setValue(HIDDEN));
+        return probe.equals(check.getProbe()) || probe.equals(shown.build());
+    }
+
+    private static Optional<String> address(InstanceSpec spec, Probe probe) {
+        return spec.getEndpointsList().stream()
+                .filter(endpoint ->
+                        probe.getEndpoint().isEmpty() || probe.getEndpoint().equals(endpoint.getName()))
+                .map(Endpoint::getUri)
+                .findFirst();
+    }
+}

@@ -1,0 +1,139 @@
+package io.serviceregistry.node.codec;
+
+import com.google.protobuf.Message;
+import io.serviceregistry.node.core.command.RemoveCritical;
+import io.serviceregistry.node.core.command.ReportCheck;
+import io.serviceregistry.node.core.model.Check;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.Probe;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks, their probes, and the commands about them. */
+final class CheckCodec {
+    private CheckCodec() {}
+
+    static List<io.serviceregistry.proto.log.v1.Check> toProto(List<Check> checks) {
+        List<io.serviceregistry.proto.log.v1.Check> all = new ArrayList<>(checks.size());
+        for (Check check : checks) {
+            io.serviceregistry.proto.log.v1.Check.Builder proto = io.serviceregistry.proto.log.v1.Check.newBuilder()
+                    .setName(Fields.text(check.name(), "check.name"))
+                    .setStatusValue(check.status().number())
+                    .setOutput(Fields.text(check.output(), "check.output"))
+                    .setRemoveAfterMillis(check.removeAfterMillis())
+                    .setSinceMillis(check.sinceMillis());
+            if (check.probe() != null) {
+                proto.setProbe(toProto(check.probe()));
+            }
+            all.add(proto.build());
+        }
+        return all;
+    }
+
+    static List<Check> checks(List<io.serviceregistry.proto.log.v1.Check> all) {
+        List<Check> checks = new ArrayList<>(all.size());
+        for (io.serviceregistry.proto.log.v1.Check proto : all) {
+            Fields.refuseUnknown(proto);
+            checks.add(new Check(
+                    proto.getName(),
+                    status(proto, proto.getStatusValue()),
+                    proto.getOutput(),
+                    proto.hasProbe() ? probe(proto.getProbe()) : null,
+                    proto.getRemoveAfterMillis(),
+                    proto.getSinceMillis()));
+        }
+        return checks;
+    }
+
+    static io.serviceregistry.proto.log.v1.ReportCheck toProto(ReportCheck command) {
+        io.serviceregistry.proto.log.v1.ReportCheck.Builder proto =
+                io.serviceregistry.proto.log.v1.ReportCheck.newBuilder()
+                        .setKey(ModelCodec.toProto(command.key()))
+                        .setLeaseId(command.leaseId())
+                        .setName(Fields.text(command.name(), "name"))
+                        .setStatusValue(command.status().number())
+                        .setOutput(Fields.text(command.output(), "output"));
+        if (command.probe() != null) {
+            proto.setProbe(toProto(command.probe()));
+        }
+        return proto.build();
+    }
+
+    static ReportCheck reportCheck(io.serviceregistry.proto.log.v1.ReportCheck proto) {
+        Fields.refuseUnknown(proto);
+        Fields.require(proto.hasKey(), proto, "key");
+        return new ReportCheck(
+                ModelCodec.key(proto.getKey()),
+                proto.getLeaseId(),
+                proto.getName(),
+                status(proto, proto.getStatusValue()),
+                proto.getOutput(),
+                proto.hasProbe() ? probe(proto.getProbe()) : null);
+    }
+
+    static io.serviceregistry.proto.log.v1.RemoveCritical toProto(RemoveCritical command) {
+        return io.serviceregistry.proto.log.v1.RemoveCritical.newBuilder()
+                .setProposerTerm(command.proposerTerm())
+                .addAllLeaseIds(command.leaseIds())
+                .build();
+    }
+
+    static RemoveCritical removeCritical(io.serviceregistry.proto.log.v1.RemoveCritical proto) {
+        Fields.refuseUnknown(proto);
+        int count = proto.getLeaseIdsCount();
+        if (count > RemoveCritical.MAX_LEASES) {
+            throw Fields.corrupt(proto, count + " leases (expected: <= " + RemoveCritical.MAX_LEASES + ')');
+        }
+        return new RemoveCritical(proto.getProposerTerm(), proto.getLeaseIdsList());
+    }
+
+    private static io.serviceregistry.proto.log.v1.Probe toProto(Probe probe) {
+        return io.serviceregistry.proto.log.v1.Probe.newBuilder()
+                .setKindValue(probe.kind().number())
+                .setEndpoint(Fields.text(probe.endpoint(), "probe.endpoint"))
+                .setPath(Fields.text(probe.path(), "probe.path"))
+                .setMethod(Fields.text(probe.method(), "probe.method"))
+                .addAllHeaders(ModelCodec.toProto(probe.headers()))
+                .addAllStatuses(probe.statuses())
+                .setBodyContains(Fields.text(probe.bodyContains(), "probe.bodyContains"))
+                .setSkipVerify(probe.skipVerify())
+                .setIntervalMillis(probe.intervalMillis())
+                .setTimeoutMillis(probe.timeoutMillis())
+                .setSuccesses(probe.successes())
+                .setFailures(probe.failures())
+                .build();
+    }
+
+    private static Probe probe(io.serviceregistry.proto.log.v1.Probe proto) {
+        Fields.refuseUnknown(proto);
+        Probe.Kind kind = switch (proto.getKind()) {
+            case PROBE_KIND_TCP -> Probe.Kind.TCP;
+            case PROBE_KIND_HTTP -> Probe.Kind.HTTP;
+            case PROBE_KIND_GRPC -> Probe.Kind.GRPC;
+            case PROBE_KIND_UNSPECIFIED, UNRECOGNIZED ->
+                throw Fields.corrupt(proto, "kind: " + proto.getKindValue() + " (expected: 1..3)");
+        };
+        return new Probe(
+                kind,
+                proto.getEndpoint(),
+                proto.getPath(),
+                proto.getMethod(),
+                ModelCodec.metadata(proto.getHeadersList()),
+                proto.getStatusesList(),
+                proto.getBodyContains(),
+                proto.getSkipVerify(),
+                proto.getIntervalMillis(),
+                proto.getTimeoutMillis(),
+                proto.getSuccesses(),
+                proto.getFailures());
+    }
+
+    private static CheckStatus status(Message where, int number) {
+        for (CheckStatus status : CheckStatus.values()) {
+            if (status.number() == number) {
+                return status;
+            }
+        }
+        throw Fields.corrupt(where, "status: " + number + " (expected: 1..3)");
+    }
+}
