@@ -44,6 +44,7 @@ class RoutesAtTheGateClusterTest {
             POST   SERVICE/instances                  REGISTER  REGISTER {'instance': {'key': {'instance_id': 'orders'}}}
             POST   /v1/leases:renew                   REGISTER  RENEW    {'lease_ids': [2]}
             PATCH  SERVICE/instances/_                REGISTER  REGISTER {'weight': 2}
+            PATCH  SERVICE/instances/_/checks/_       REGISTER  REGISTER {'status': 'passing'}
             GET    SERVICE/instances                  DISCOVER  READ
             GET    SERVICE/instances/_                DISCOVER  READ
             DELETE SERVICE/instances/_                REGISTER  REGISTER

@@ -26,18 +26,22 @@ import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.ReleaseHold;
+import io.serviceregistry.node.core.command.RemoveCritical;
 import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.RevokeGrant;
 import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
+import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.StateReport;
@@ -137,6 +141,14 @@ class GoldenFormatTest {
     }
 
     @Test
+    void whatLevel5AddsIsWrittenAsBeforeAndRead() throws IOException {
+        HexFile entries = entryFile("entry-level5.hex", entryWithProbes());
+        assertThat(entries.text()).isEqualTo(entries.golden());
+        assertThat(EntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(entryWithProbes());
+        assertSnapshotOfLevel(5);
+    }
+
+    @Test
     void everyFieldOfTheSchemaIsInTheGoldenFiles() throws IOException {
         Set<String> reachable = new TreeSet<>();
         addFields(io.serviceregistry.proto.log.v1.Entry.getDescriptor(), reachable, new TreeSet<>());
@@ -148,6 +160,7 @@ class GoldenFormatTest {
                         higherEntryFile().goldenBytes()),
                 present);
         addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(entryWithRights())), present);
+        addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(entryWithProbes())), present);
         for (int level = 2; level <= FeatureLevel.NEWEST; level++) {
             records(snapshotFile("snapshot-level" + level + ".hex", Images.withEverything(level))
                             .goldenBytes())
@@ -164,6 +177,8 @@ class GoldenFormatTest {
         Message golden =
                 io.serviceregistry.proto.log.v1.Entry.parseFrom(entryFile().goldenBytes());
         List<Message> variants = withUnknownFields(golden);
+        variants.addAll(withUnknownFields(
+                io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(entryWithProbes()))));
         assertThat(variants).hasSizeGreaterThan(40);
         for (Message variant : variants) {
             assertThatThrownBy(() -> EntryCodec.decode(ByteBuffer.wrap(variant.toByteArray())))
@@ -255,6 +270,24 @@ class GoldenFormatTest {
                         LoggedCommand.internal(new RenewLeases(new long[] {5}, 9_001)),
                         LoggedCommand.internal(new SetClosed(true))),
                 1_800_000_000_000L);
+    }
+
+    private static Entry entryWithProbes() {
+        InstanceSpec spec = Images.probed();
+        List<Command> commands = List.of(
+                new RegisterInstance(spec, Condition.NONE, 0),
+                new UpdateInstance(spec.key(), 39, 0, null, null, spec.checks(), 0, spec.origin()),
+                new UpdateInstance(spec.key(), 39, 0, null, null, null, 0, Origin.NONE),
+                new ReportCheck(
+                        spec.key(),
+                        39,
+                        "GRPC",
+                        CheckStatus.WARNING,
+                        "slow",
+                        spec.checks().get(0).probe()),
+                new RemoveCritical(7, List.of(39L, 40_771L)));
+        return new Entry(
+                7, 86_400_000, commands.stream().map(LoggedCommand::internal).toList());
     }
 
     private static StateImage higherImage() {

@@ -18,7 +18,9 @@ import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Lease;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.StatusOverride;
@@ -33,6 +35,7 @@ import io.serviceregistry.node.core.state.ReplacedLease;
 import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.state.Standing;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.testkit.Fixtures;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -127,6 +130,10 @@ final class Images {
                             "10.0.0.9",
                             "weight 1 to 2"));
         }
+        if (featureLevel >= FeatureLevel.PROBES) {
+            contents.put(new Instance(probed(), 39, 2, 3, 4, 86_300_000, ChangeReason.UPDATED, 0, Instance.NOT_LAPSED));
+            contents.leases.put(39L, new Lease(39, probed().key(), 15_000, 86_410_000, 0));
+        }
         contents.agreement = new Agreement(
                 4_700,
                 List.of(
@@ -180,6 +187,31 @@ final class Images {
                         new Check("live", CheckStatus.PASSING, "200 OK")))
                 .ttlMillis(15_000)
                 .removeAfterMillis(60_000)
+                .build();
+    }
+
+    /** With an origin, and a probe of every kind. */
+    static InstanceSpec probed() {
+        List<Check> checks = new ArrayList<>();
+        for (Probe.Kind kind : Probe.Kind.values()) {
+            Probe probe = new Probe(
+                    kind,
+                    "admin",
+                    "/ready?full=1",
+                    "POST",
+                    Fixtures.metadata("Host", "shop"),
+                    List.of(200, 204),
+                    "ok",
+                    true,
+                    10_000,
+                    2_000,
+                    2,
+                    3);
+            checks.add(new Check(kind.name(), CheckStatus.CRITICAL, "refused", probe, 90_000, 86_200_000));
+        }
+        return spec(InstanceKey.of("default", "shop", "i-1"), Status.UP).toBuilder()
+                .checks(checks)
+                .origin(new Origin("eureka", "{}"))
                 .build();
     }
 

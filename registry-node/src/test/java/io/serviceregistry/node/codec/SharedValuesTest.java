@@ -92,4 +92,14 @@ class SharedValuesTest {
     private static String own(String text) {
         return String.valueOf(text.toCharArray());
     }
+
+    @Test
+    void equalProbesAreKeptOnce() {
+        InstanceSpec first =
+                shared.in(Images.probed().withChecks(Images.probed().checks().subList(0, 1)));
+        InstanceSpec second = shared.in(Images.probed());
+        assertThat(second).isEqualTo(Images.probed());
+        assertThat(second.checks().get(0).probe())
+                .isSameAs(first.checks().get(0).probe());
+    }
 }

@@ -21,7 +21,9 @@ import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.core.command.ReleaseHold;
+import io.serviceregistry.node.core.command.RemoveCritical;
 import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.command.RevokeGrant;
@@ -34,12 +36,15 @@ import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
 import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Lease;
 import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.StateReport;
 import io.serviceregistry.node.core.model.Status;
@@ -87,7 +92,7 @@ final class Values {
         return new LoggedCommand(
                 request,
                 number(),
-                bareCommand(random.nextInt(17)),
+                bareCommand(random.nextInt(19)),
                 orNull(() -> new Identity(list(3, this::text), text(), text(), text())));
     }
 
@@ -116,6 +121,9 @@ final class Values {
                         text());
             case 15 -> new RevokeGrant(text());
             case 16 -> new SetClosed(random.nextBoolean());
+            case 17 ->
+                new ReportCheck(key(), number(), text(), pick(CheckStatus.values()), text(), orNull(this::probe));
+            case 18 -> new RemoveCritical(number(), list(9, this::number));
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }
@@ -149,7 +157,8 @@ final class Values {
                 orNull(() -> pick(Status.values())),
                 orNull(this::metadata),
                 orNull(() -> list(3, this::check)),
-                smallNumber());
+                smallNumber(),
+                orNull(this::origin));
     }
 
     InstanceSpec spec() {
@@ -163,7 +172,8 @@ final class Values {
                 pick(Status.values()),
                 list(3, this::check),
                 number() & Long.MAX_VALUE,
-                random.nextBoolean() ? InstanceSpec.NEVER_REMOVE : number() & Long.MAX_VALUE);
+                random.nextBoolean() ? InstanceSpec.NEVER_REMOVE : number() & Long.MAX_VALUE,
+                origin());
     }
 
     InstanceKey key() {
@@ -227,7 +237,27 @@ final class Values {
     }
 
     private Check check() {
-        return new Check(text(), pick(CheckStatus.values()), text());
+        return new Check(text(), pick(CheckStatus.values()), text(), orNull(this::probe), number(), number());
+    }
+
+    private Probe probe() {
+        return new Probe(
+                pick(Probe.Kind.values()),
+                text(),
+                text(),
+                text(),
+                metadata(),
+                list(3, this::smallNumber),
+                text(),
+                random.nextBoolean(),
+                number(),
+                number(),
+                smallNumber(),
+                smallNumber());
+    }
+
+    private Origin origin() {
+        return random.nextBoolean() ? Origin.NONE : new Origin(text(), text());
     }
 
     private SortedMap<String, String> metadata() {
@@ -262,7 +292,7 @@ final class Values {
     }
 
     int featureLevel() {
-        return 1 + random.nextInt(4);
+        return 1 + random.nextInt(FeatureLevel.NEWEST);
     }
 
     private int smallNumber() {

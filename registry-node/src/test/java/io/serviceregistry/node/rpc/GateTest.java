@@ -33,6 +33,7 @@ class GateTest {
     private static final List<Row> TABLE = List.of(
             new Row("Register", Right.REGISTER, Action.REGISTER),
             new Row("Update", Right.REGISTER, Action.REGISTER),
+            new Row("ReportCheck", Right.REGISTER, Action.REGISTER),
             new Row("Deregister", Right.REGISTER, Action.REGISTER),
             new Row("Renew", Right.REGISTER, Action.RENEW),
             new Row("KeepAlive", Right.REGISTER, Action.RENEW),

@@ -51,6 +51,7 @@ class InvalidFieldsTest {
             "RenewRequest",
             "KeepAliveRequest",
             "UpdateRequest",
+            "ReportCheckRequest",
             "DeregisterRequest",
             "TransferLeadershipRequest",
             "AddMemberRequest",
@@ -83,6 +84,8 @@ class InvalidFieldsTest {
             }
         });
         rows.addAll(WrongRequests.within("RegisterRequest", "instance.key", WrongRequests.KEY_ROWS));
+        rows.addAll(WrongRequests.ofProbesIn("RegisterRequest", "instance"));
+        rows.addAll(WrongRequests.ofProbesIn("UpdateRequest", "checks"));
         return rows;
     }
 
@@ -98,6 +101,7 @@ class InvalidFieldsTest {
                 yield rows;
             }
             case "ServiceKey" -> WrongRequests.within(request, path, WrongRequests.SERVICE_ROWS);
+            case "Probe" -> WrongRequests.within(request, path, WrongRequests.PROBE_ROWS);
             case "ZoneKey" -> WrongRequests.within(request, path, WrongRequests.ZONE_ROWS);
             case "ReadOptions" -> WrongRequests.within(request, path, WrongRequests.READ_ROWS);
             default -> List.of();

@@ -227,8 +227,8 @@ public final class TestedDoor implements AutoCloseable {
     }
 
     /** An operator has these applied, at the level of rights. */
-    void operate(Command... commands) {
-        Stream.concat(Stream.of(new RaiseFeatureLevel(1, FeatureLevel.RIGHTS)), Stream.of(commands))
+    public void operate(Command... commands) {
+        Stream.concat(Stream.of(new RaiseFeatureLevel(1, FeatureLevel.NEWEST)), Stream.of(commands))
                 .forEach(command -> log.submit(Lane.LEAVE, Gates.byOperator(command), Duration.ZERO)
                         .join());
     }

@@ -38,7 +38,14 @@ final class WrongRequests {
     static final String PAGE_TOKEN = "page token";
 
     /** Fields of which every value is good. */
-    static final Set<String> FREE = Set.of("KeepAliveRequest.correlation_id", "DiscoverRequest.without_lease_state");
+    static final Set<String> FREE = Set.of(
+            "KeepAliveRequest.correlation_id",
+            "DiscoverRequest.without_lease_state",
+            "RegisterRequest.instance.checks.since_millis",
+            "RegisterRequest.instance.checks.probe.skip_verify",
+            "UpdateRequest.checks.checks.since_millis",
+            "UpdateRequest.checks.checks.probe.skip_verify",
+            "ReportCheckRequest.probe.skip_verify");
 
     static final Map<String, String> GOOD = Map.ofEntries(
             Map.entry("RegisterRequest", "request_id { client_id: 'c' sequence: 1 } instance { " + key() + " }"),
@@ -46,6 +53,9 @@ final class WrongRequests {
             Map.entry("BackupRequest", ""),
             Map.entry("KeepAliveRequest", ""),
             Map.entry("UpdateRequest", "request_id { client_id: 'c' sequence: 1 } weight: 1 " + key()),
+            Map.entry(
+                    "ReportCheckRequest",
+                    "request_id { client_id: 'c' sequence: 1 } name: 'a' status: CHECK_STATUS_PASSING " + key()),
             Map.entry("DeregisterRequest", "request_id { client_id: 'c' sequence: 1 } " + key()),
             Map.entry("DiscoverRequest", "service: 'payments'"),
             Map.entry("GetInstanceRequest", key()),
@@ -133,6 +143,14 @@ final class WrongRequests {
             UpdateRequest | checks.checks.output | checks { checks { name: 'a' status: CHECK_STATUS_PASSING output: '@1025@' } } | checks.checks[0].output
             UpdateRequest | weight | weight: 0 | weight
             UpdateRequest | weight | weight: 1000001 | weight
+            RegisterRequest | instance.checks.probe.endpoint | instance { checks { name: 'a' probe { kind: PROBE_KIND_TCP } } } | instance.checks[0].probe.endpoint
+            RegisterRequest | instance.checks | instance { *9(checks { name: 'a#' probe { kind: PROBE_KIND_GRPC path: '@1000@' } })* } | instance.checks
+            RegisterRequest | instance.checks.remove_after_millis | instance { checks { name: 'a' status: CHECK_STATUS_PASSING remove_after_millis: 604800001 } } | instance.checks[0].remove_after_millis
+            UpdateRequest | checks.checks.remove_after_millis | checks { checks { name: 'a' status: CHECK_STATUS_PASSING remove_after_millis: 604800001 } } | checks.checks[0].remove_after_millis
+            ReportCheckRequest | lease_id | lease_id: 18446744073709551615 | lease_id
+            ReportCheckRequest | name | name: 'a b' | name
+            ReportCheckRequest | status | !status | status
+            ReportCheckRequest | output | output: '@1025@' | output
             DeregisterRequest | lease_id | lease_id: 18446744073709551615 | lease_id
             DiscoverRequest | namespace | namespace: 'a b' | namespace
             DiscoverRequest | namespace | namespace: '@256@' | namespace
@@ -268,6 +286,35 @@ final class WrongRequests {
             * | zone | zone: '@65@' | zone
             """.lines().map(WrongRequests::row).toList();
 
+    /** The rows of every message that has a probe. */
+    static final List<Row> PROBE_ROWS = """
+            * | kind |  | kind
+            * | kind | kind: 99 | kind
+            * | endpoint | kind: PROBE_KIND_HTTP endpoint: 'a b' | endpoint
+            * | path | kind: PROBE_KIND_HTTP path: 'health' | path
+            * | path | kind: PROBE_KIND_HTTP path: '//other/' | path
+            * | path | kind: PROBE_KIND_HTTP path: '/a b' | path
+            * | path | kind: PROBE_KIND_HTTP path: '/a\\r\\nHost:b' | path
+            * | path | kind: PROBE_KIND_HTTP path: '/a#b' | path
+            * | path | kind: PROBE_KIND_HTTP path: '/%zz' | path
+            * | path | kind: PROBE_KIND_HTTP path: '/@1024@' | path
+            * | path | kind: PROBE_KIND_TCP path: '/' | path
+            * | method | kind: PROBE_KIND_HTTP method: 'CONNECT' | method
+            * | method | kind: PROBE_KIND_HTTP method: 'HEAD' body_contains: 'ok' | method
+            * | headers | kind: PROBE_KIND_HTTP *17(headers { key: 'a#' })* | headers
+            * | headers.key | kind: PROBE_KIND_HTTP headers { key: ':path' } | headers.key
+            * | headers.key | kind: PROBE_KIND_HTTP headers { key: 'Content-Length' } | headers.key
+            * | headers.key | kind: PROBE_KIND_HTTP headers { key: 'a' } headers { key: 'A' } | headers.key
+            * | headers.value | kind: PROBE_KIND_HTTP headers { key: 'a' value: 'b\\r\\nc: d' } | headers.value
+            * | statuses | kind: PROBE_KIND_HTTP statuses: 600 | statuses
+            * | statuses | kind: PROBE_KIND_GRPC statuses: 200 | statuses
+            * | body_contains | kind: PROBE_KIND_HTTP body_contains: '@256@' | body_contains
+            * | interval_millis | kind: PROBE_KIND_HTTP interval_millis: 999 | interval_millis
+            * | timeout_millis | kind: PROBE_KIND_HTTP timeout_millis: 60001 | timeout_millis
+            * | successes | kind: PROBE_KIND_HTTP successes: 101 | successes
+            * | failures | kind: PROBE_KIND_HTTP failures: 4294967295 | failures
+            """.lines().map(WrongRequests::row).toList();
+
     /** The rows of every message that has read options. */
     static final List<Row> READ_ROWS = """
             * | consistency | consistency: 99 | consistency
@@ -292,6 +339,17 @@ final class WrongRequests {
                         path + '.' + row.field(),
                         path.replace(".", " { ") + " { " + row.text() + " }".repeat(path.split("\\.").length),
                         path + '.' + row.named()))
+                .toList();
+    }
+
+    /** The rows of a probe, as rows about the checks in a field. */
+    static List<Row> ofProbesIn(String request, String field) {
+        return PROBE_ROWS.stream()
+                .map(row -> new Row(
+                        request,
+                        field + ".checks.probe." + row.field(),
+                        field + " { checks { name: 'a' probe { " + row.text() + " } } }",
+                        field + ".checks[0].probe." + row.named()))
                 .toList();
     }
 

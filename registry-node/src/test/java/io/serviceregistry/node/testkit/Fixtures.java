@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.Check;
@@ -12,6 +13,7 @@ import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.ZoneKey;
@@ -68,6 +70,33 @@ public final class Fixtures {
     /** A check without output. */
     public static Check check(String name, CheckStatus status) {
         return new Check(name, status, "");
+    }
+
+    /** A probe of the first endpoint with a secret; a healthy instance has passed it after 2.5 s. */
+    public static Probe probe(String path) {
+        return new Probe(
+                Probe.Kind.HTTP,
+                "",
+                path,
+                "GET",
+                metadata("Authorization", "s3cret"),
+                List.of(200),
+                "ok",
+                true,
+                1_000,
+                500,
+                1,
+                3);
+    }
+
+    /** A check that the cluster runs. */
+    public static Check probed(String name, CheckStatus status, Probe probe, long removeAfterMillis) {
+        return new Check(name, status, "", probe, removeAfterMillis, Check.UNDATED);
+    }
+
+    /** A result of a check, whoever holds the lease. */
+    public static ReportCheck report(String path, String name, CheckStatus status, String output) {
+        return new ReportCheck(key(path), UpdateInstance.ANY, name, status, output, null);
     }
 
     /** A registration that takes the instance over. */

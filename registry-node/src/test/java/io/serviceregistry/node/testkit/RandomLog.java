@@ -15,6 +15,8 @@ import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.ReleaseHold;
+import io.serviceregistry.node.core.command.RemoveCritical;
+import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
@@ -27,7 +29,9 @@ import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Lease;
 import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.core.model.StateReport;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.state.StateImage;
@@ -96,6 +100,9 @@ public final class RandomLog {
         for (int i = random.nextInt(4); i > 0; i--) {
             commands.add(command(image));
         }
+        if (oneIn(image.featureLevel() >= FeatureLevel.PROBES ? 3 : 30)) {
+            commands.add(LoggedCommand.internal(aboutChecks(image)));
+        }
         for (Lease lease : image.leases().values()) {
             if (oneIn(4)) {
                 seenBefore.add(new LeaseRef(lease.id(), lease.renewals()));
@@ -127,6 +134,10 @@ public final class RandomLog {
         image.lapses().values().forEach(lapse -> times.add(lapse.countsUntilMillis()));
         image.holds().values().forEach(hold -> times.add(hold.untilMillis()));
         image.overrides().values().forEach(override -> times.add(override.expiresAtMillis()));
+        image.services().values().stream()
+                .flatMap(service -> service.instances().values().stream())
+                .forEach(instance -> times.add(
+                        instance.criticalRemovalAtMillis(image.scalars().graceUntilMillis())));
         times.removeIf(time -> time < image.timeMillis() || time > image.timeMillis() + 1_000);
         return times.isEmpty() ? image.timeMillis() : oneOf(times);
     }
@@ -201,7 +212,8 @@ public final class RandomLog {
                 return new EndDue(number(proposerTerm()));
             case 17:
                 if (oneIn(4)) {
-                    return new RaiseFeatureLevel(number(proposerTerm()), (int) number(random.nextInt(5)));
+                    return new RaiseFeatureLevel(
+                            number(proposerTerm()), (int) number(random.nextInt(FeatureLevel.NEWEST + 1)));
                 }
                 return oneIn(4) ? new AdoptSettings(settings()) : new Barrier();
             case 18:
@@ -209,6 +221,62 @@ public final class RandomLog {
             default:
                 return new ExpireLeases(proposerTerm(), seen(image));
         }
+    }
+
+    /** What needs the level of probes, for few instances, so that definitions meet their former selves. */
+    private Command aboutChecks(StateImage image) {
+        InstanceKey key = Fixtures.key("a/i-" + random.nextInt(2));
+        Origin origin = oneIn(2) ? Origin.NONE : new Origin("door", "" + random.nextInt(2));
+        long leaseId = oneIn(6) ? leaseId(image) : UpdateInstance.ANY;
+        List<Check> checks = oneIn(2) ? List.of(richCheck("disk")) : List.of(richCheck("port"), richCheck("disk"));
+        return switch (random.nextInt(4)) {
+            case 0 ->
+                Fixtures.register(spec().toBuilder()
+                        .key(key)
+                        .checks(checks)
+                        .origin(origin)
+                        .build());
+            case 1 ->
+                new UpdateInstance(key, leaseId, UpdateInstance.ANY, null, null, checks, 0, oneIn(2) ? null : origin);
+            case 2 ->
+                new ReportCheck(
+                        key,
+                        leaseId,
+                        oneIn(3) ? "port" : "disk",
+                        oneOf(List.of(CheckStatus.values())),
+                        "" + random.nextInt(2),
+                        oneIn(2) ? null : probe());
+            default ->
+                new RemoveCritical(
+                        proposerTerm(), seen(image).stream().map(LeaseRef::id).toList());
+        };
+    }
+
+    private Check richCheck(String name) {
+        return new Check(
+                name,
+                oneIn(3) ? CheckStatus.PASSING : CheckStatus.CRITICAL,
+                "",
+                oneIn(3) ? null : probe(),
+                number(oneOf(List.of(Check.NEVER_REMOVE, 300L, 2_000L))),
+                number(Check.UNDATED));
+    }
+
+    private Probe probe() {
+        Probe probe = new Probe(
+                Probe.Kind.GRPC,
+                oneIn(12) ? "missing" : "",
+                "",
+                "",
+                Fixtures.metadata("key", oneIn(5) ? "new" : "old"),
+                List.of(),
+                "",
+                false,
+                number(200),
+                100,
+                2,
+                3);
+        return oneIn(6) ? probe.withoutSecrets() : probe;
     }
 
     /** Nodes that agree, differ or say nothing, at an index of late or of any time. */

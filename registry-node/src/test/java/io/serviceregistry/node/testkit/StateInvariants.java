@@ -2,11 +2,14 @@ package io.serviceregistry.node.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Lease;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.core.model.StatusOverride;
 import io.serviceregistry.node.core.state.Agreement;
 import io.serviceregistry.node.core.state.Client;
@@ -64,6 +67,7 @@ public final class StateInvariants {
                 assertThat(instance.key().instanceId()).isEqualTo(id);
                 assertThat(instance.modifiedRevision()).isLessThanOrEqualTo(service.modifiedRevision());
                 checkInstance(instance);
+                checkChecks(instance);
             });
             instances += service.instances().size();
         }
@@ -83,6 +87,23 @@ public final class StateInvariants {
                     .isLessThanOrEqualTo(instance.lapsedAtMillis());
             assertThat(instance.lapsedAtMillis()).isLessThanOrEqualTo(image.timeMillis());
             assertThat(instance.lapses()).isPositive();
+        }
+    }
+
+    private void checkChecks(Instance instance) {
+        InstanceSpec spec = instance.spec();
+        if (image.featureLevel() < FeatureLevel.PROBES) {
+            assertThat(spec.origin().equals(Origin.NONE)
+                            && spec.checks().stream().allMatch(Check::isPlain))
+                    .as("%s as nodes without that level write it", spec)
+                    .isTrue();
+        }
+        for (Check check : spec.checks()) {
+            assertThat(check.sinceMillis()).isLessThanOrEqualTo(instance.modifiedAtMillis());
+            if (check.probe() != null) {
+                assertThat(check.probe().findTarget(spec.endpoints())).isPresent();
+                assertThat(check.probe().headers()).doesNotContainValue(Probe.HIDDEN);
+            }
         }
     }
 

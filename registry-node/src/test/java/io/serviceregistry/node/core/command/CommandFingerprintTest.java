@@ -15,9 +15,11 @@ import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.StateReport;
 import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.Variants;
 import java.util.Arrays;
@@ -58,7 +60,14 @@ class CommandFingerprintTest {
             new RaiseFeatureLevel(1, 2),
             new SetGrant("token:a", List.of(Gates.rule(Verb.DISCOVER, "payments")), "why", 1_000L, "hash"),
             new RevokeGrant("token:a"),
-            new SetClosed(true));
+            new SetClosed(true),
+            Fixtures.register(spec("payments/i-3").toBuilder()
+                    .checks(List.of(Fixtures.probed("ready", CheckStatus.PASSING, Fixtures.probe("/"), 5)))
+                    .origin(new Origin("door", "{}"))
+                    .build()),
+            new UpdateInstance(key("payments/i-3"), 1, 2, null, null, null, 3, Origin.NONE),
+            new ReportCheck(key("payments/i-3"), 1, "ready", CheckStatus.PASSING, "ok", Fixtures.probe("/")),
+            new RemoveCritical(1, List.of(2L, 4L)));
 
     /** Not records: its ids are an array. */
     private static final List<RenewLeases> RENEWALS =

@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.state.RegistryState.Applied;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -19,6 +20,7 @@ final class Eventfulness {
     private final List<Integer> holds = new ArrayList<>();
     private final Set<Agreement.Verdict> verdicts = EnumSet.noneOf(Agreement.Verdict.class);
     private int repeated;
+    private boolean alwaysWithProbes = true;
 
     void follow(List<Applied> entry, StateImage after) {
         for (Applied applied : entry) {
@@ -31,6 +33,7 @@ final class Eventfulness {
             }
             repeated += applied.result().position().logIndex() < after.logIndex() ? 1 : 0;
         }
+        alwaysWithProbes &= after.featureLevel() >= FeatureLevel.PROBES;
         holds.add(after.holds().size());
         after.agreement()
                 .standings()
@@ -46,6 +49,8 @@ final class Eventfulness {
                         Rejection.TOO_MANY_OVERRIDES,
                         Rejection.FEATURE_LEVEL_TOO_LOW,
                         Rejection.TOO_MANY_REQUESTS_REMEMBERED,
+                        Rejection.CHECK_NOT_FOUND,
+                        Rejection.PROBE_REFUSED,
                         // Random logs with callers are in GrantsAgreeWithNodeTest.
                         Rejection.UNAUTHENTICATED,
                         Rejection.PERMISSION_DENIED,
@@ -53,6 +58,9 @@ final class Eventfulness {
                         Rejection.GRANT_NOT_FOUND,
                         Rejection.TOKEN_EXISTS,
                         Rejection.TOO_MANY_GRANTS)));
+        if (alwaysWithProbes) {
+            assertThat(rejections).contains(Rejection.CHECK_NOT_FOUND, Rejection.PROBE_REFUSED);
+        }
         assertThat(holds).contains(0).anyMatch(count -> count > 0);
         assertThat(verdicts).containsExactlyInAnyOrder(Agreement.Verdict.values());
         assertThat(repeated).isPositive();

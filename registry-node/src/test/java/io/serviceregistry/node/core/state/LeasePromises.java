@@ -7,7 +7,9 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.RegisterInstance;
+import io.serviceregistry.node.core.command.RemoveCritical;
 import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
@@ -75,7 +77,13 @@ final class LeasePromises {
         }
         switch (change.reason()) {
             case LAPSED -> checkSilence(was, after);
-            case EXPIRED -> checkRemoval(was, after);
+            case EXPIRED -> {
+                if (command instanceof RemoveCritical) {
+                    checkCritical(was, after);
+                } else {
+                    checkRemoval(was, after);
+                }
+            }
             default -> {}
         }
     }
@@ -107,5 +115,20 @@ final class LeasePromises {
             assertThat(instance.spec().removeAfterMillis()).isZero();
             checkSilence(was, after);
         }
+    }
+
+    /** A check removes none sooner than it asked for, within a new leader's grace, or while its service is held. */
+    private static void checkCritical(@Nullable InstanceView was, StateImage after) {
+        Instance instance = Objects.requireNonNull(was).instance();
+        assertThat(after.holds()).doesNotContainKey(instance.key().service());
+        assertThat(after.scalars().begunTerm()).isEqualTo(after.scalars().term());
+        assertThat(after.timeMillis()).isGreaterThan(after.scalars().graceUntilMillis());
+        assertThat(instance.spec().checks()).anySatisfy(check -> {
+            assertThat(check.status()).isEqualTo(CheckStatus.CRITICAL);
+            assertThat(check.removeAfterMillis())
+                    .isPositive()
+                    .isLessThanOrEqualTo(after.timeMillis() - check.sinceMillis())
+                    .isLessThanOrEqualTo(after.timeMillis() - instance.registeredAtMillis());
+        });
     }
 }

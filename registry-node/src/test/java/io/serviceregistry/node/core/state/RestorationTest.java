@@ -56,7 +56,7 @@ class RestorationTest {
                 .forEach((key, service) -> service.instances().forEach((id, before) -> {
                     Instance after = Objects.requireNonNull(
                             service(restored, service).instances().get(id));
-                    assertThat(after.spec()).isEqualTo(before.spec());
+                    assertThat(withAges(after.spec(), restored)).isEqualTo(withAges(before.spec(), backup));
                     assertThat(after.lapsed()).isEqualTo(before.lapsed());
                     Lease lease = Objects.requireNonNull(restored.leases().get(before.leaseId()));
                     if (!before.lapsed() && before.spec().ttlMillis() != InstanceSpec.NO_TTL) {
@@ -124,5 +124,12 @@ class RestorationTest {
         return state.apply(new LoggedCommand(request, LoggedCommand.NO_LIMIT, command))
                 .result()
                 .outcome();
+    }
+
+    /** With the ages of its checks in place of their dates. */
+    private static InstanceSpec withAges(InstanceSpec spec, StateImage image) {
+        return spec.withChecks(spec.checks().stream()
+                .map(check -> check.isPlain() ? check : check.since(image.timeMillis() - check.sinceMillis()))
+                .toList());
     }
 }

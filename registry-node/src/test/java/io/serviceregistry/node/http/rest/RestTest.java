@@ -57,6 +57,30 @@ class RestTest {
     }
 
     @Test
+    void aProbeIsReadWithoutItsSecretsAndMayBeSentBack() throws Exception {
+        String probed = """
+                {"instance": {"key": {"instance_id": "i-1"}, "endpoints": [{"uri": "http://10.0.0.7:8080"}],
+                  "checks": [{"name": "ready", "probe": {"kind": "http", "headers": {"Authorization": "s3cret"}}}]}}
+                """;
+        rest.problem(rest.send("POST", PAYMENTS + "/instances", probed), 400, "FEATURE_LEVEL_TOO_LOW");
+        rest.door.operate();
+        rest.ok(rest.send("POST", PAYMENTS + "/instances", probed));
+        JsonNode checks = rest.ok(rest.get(I1)).at("/instance/spec/checks");
+        assertThat(checks.toString())
+                .contains("CHECK_STATUS_CRITICAL", "GET", "(hidden)")
+                .doesNotContain("s3cret");
+
+        rest.ok(rest.send("PATCH", I1 + "/checks/ready", "{\"status\": \"passing\"}"));
+        String sentBack = "{\"checks\": {\"checks\": " + checks + "}}";
+        assertThat(rest.ok(rest.send("PATCH", I1, sentBack))
+                        .get("modified_revision")
+                        .asInt())
+                .isEqualTo(2);
+        rest.problem(rest.send("PATCH", I1, sentBack.replace("GET", "POST")), 400, "PROBE_REFUSED");
+        rest.problem(rest.send("PATCH", I1 + "/checks/other", "{\"status\": \"passing\"}"), 404, "CHECK_NOT_FOUND");
+    }
+
+    @Test
     void anEmptyAnswerIsThereAndSaysWhy() throws Exception {
         JsonNode found = rest.ok(rest.get(PAYMENTS + "/instances"));
         assertThat(found.get("instances").isArray()).isTrue();
