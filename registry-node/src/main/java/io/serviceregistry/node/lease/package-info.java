@@ -1,5 +1,5 @@
 /**
- * Renewals gathered by tick on every node; on the leader, the expiry index and the expirer, which only propose.
+ * Renewals gathered by tick on every node; on the leader, the duties that find who is silent or stays critical, and only propose.
  */
 @NullMarked
 package io.serviceregistry.node.lease;

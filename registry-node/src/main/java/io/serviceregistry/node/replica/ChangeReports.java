@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.change.Change;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.lease.CriticalRemover;
 import io.serviceregistry.node.lease.LeaseExpirer;
 import io.serviceregistry.node.replication.ApplyListener;
 import io.serviceregistry.node.watch.WatchHub;
@@ -25,14 +26,17 @@ final class ChangeReports implements ApplyListener {
     private static final int MAX_NAMED = 10;
 
     private final LeaseExpirer expirer;
+    private final CriticalRemover remover;
     private final WatchHub watches;
     private final ChangeCounts counts;
     private final Executor executor;
     private volatile Runnable onLeadership = () -> {};
     private volatile BooleanSupplier isNews = () -> false;
 
-    ChangeReports(LeaseExpirer expirer, WatchHub watches, ChangeCounts counts, Executor executor) {
+    ChangeReports(
+            LeaseExpirer expirer, CriticalRemover remover, WatchHub watches, ChangeCounts counts, Executor executor) {
         this.expirer = expirer;
+        this.remover = remover;
         this.watches = watches;
         this.counts = counts;
         this.executor = executor;
@@ -52,6 +56,7 @@ final class ChangeReports implements ApplyListener {
     @Override
     public void changed(List<ChangeSet> changes) {
         changes.forEach(expirer::changed);
+        changes.forEach(remover::changed);
         watches.changed(changes);
         changes.forEach(counts::count);
         if (isNews.getAsBoolean()) {

@@ -49,6 +49,7 @@ public final class Replica {
                 state.views(),
                 List.of(
                         state.expirer(),
+                        state.remover(),
                         new DueEnder(),
                         new Closer(settings.closes()),
                         new StateComparer(state.notes(), consensus, peers, clock),

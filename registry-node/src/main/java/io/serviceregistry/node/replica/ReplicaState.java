@@ -6,6 +6,7 @@ import io.serviceregistry.node.agreement.OwnState;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.lease.CriticalRemover;
 import io.serviceregistry.node.lease.LeaseExpirer;
 import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.replication.Views;
@@ -19,6 +20,7 @@ public final class ReplicaState {
     private final DigestNotes notes;
     private final OwnState judged;
     private final LeaseExpirer expirer = new LeaseExpirer();
+    private final CriticalRemover remover = new CriticalRemover();
     private final WatchHub watches;
     private final ChangeCounts counts = new ChangeCounts();
     private final ChangeReports reports;
@@ -35,7 +37,7 @@ public final class ReplicaState {
         this.notes = new DigestNotes(settings.comparedEvery());
         this.judged = new OwnState(settings.nodeId(), notes, onDivergence);
         this.watches = new WatchHub(settings.watches(), views::current, threads.watchMarks(), threads.watchFanout());
-        this.reports = new ChangeReports(expirer, watches, counts, threads.completions());
+        this.reports = new ChangeReports(expirer, remover, watches, counts, threads.completions());
         this.applier = new LogApplier(views, reports, judged, settings.supportedLevel());
     }
 
@@ -71,6 +73,10 @@ public final class ReplicaState {
 
     LeaseExpirer expirer() {
         return expirer;
+    }
+
+    CriticalRemover remover() {
+        return remover;
     }
 
     ChangeReports reports() {
