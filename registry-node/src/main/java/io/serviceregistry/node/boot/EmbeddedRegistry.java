@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.time.Clock;
@@ -141,7 +142,8 @@ public final class EmbeddedRegistry implements AutoCloseable {
     private void awaitReady() {
         Clock clock = new SystemClock();
         long startNanos = clock.monotonicNanos();
-        while (!node.isReady()) {
+        // The level rises a few ticks after the election, and the first call may need it.
+        while (!node.isReady() || node.featureLevel() < FeatureLevel.NEWEST) {
             if (clock.monotonicNanos() - startNanos > READY_WITHIN.toNanos()
                     || Thread.currentThread().isInterrupted()) {
                 throw new IllegalStateException("the embedded registry is not ready after " + READY_WITHIN

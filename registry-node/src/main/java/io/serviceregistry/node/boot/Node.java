@@ -441,6 +441,11 @@ public final class Node {
         return self.status().ready();
     }
 
+    /** The feature level of its state. */
+    int featureLevel() {
+        return replica.state().views().current().image().featureLevel();
+    }
+
     /**
      * Stops in order: no new calls, those under way finish, leadership moves, everything closes. May be called by several
      * threads: the first one does it, the others wait for it.
