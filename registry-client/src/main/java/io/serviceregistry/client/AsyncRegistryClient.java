@@ -61,6 +61,14 @@ public final class AsyncRegistryClient {
         return calls().update(RequestMapper.update(update)).thenApply(AnswerMapper::update);
     }
 
+    /** Changes the result of one check; lease id 0 means whoever holds the instance. */
+    public CompletableFuture<UpdateAnswer> reportCheck(
+            InstanceKey key, long leaseId, String name, CheckStatus status, String output) {
+        return calls().reportCheck(RequestMapper.reportCheck(key, leaseId, name, status, output))
+                .thenApply(answer ->
+                        new UpdateAnswer(AnswerMapper.header(answer.getHeader()), answer.getModifiedRevision()));
+    }
+
     /** Removes an instance; lease id 0 means whoever holds it. */
     public CompletableFuture<AnswerHeader> deregister(InstanceKey key, long leaseId) {
         return calls().deregister(RequestMapper.deregister(key, leaseId))

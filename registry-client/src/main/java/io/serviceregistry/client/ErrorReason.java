@@ -81,5 +81,9 @@ public enum ErrorReason {
     /** Another token has this name. */
     TOKEN_EXISTS,
     /** There are as many grants as there may be. */
-    TOO_MANY_GRANTS
+    TOO_MANY_GRANTS,
+    /** The instance has no such check. */
+    CHECK_NOT_FOUND,
+    /** A probe names an endpoint that the instance lacks, or a new or changed one has a hidden header. */
+    PROBE_REFUSED
 }

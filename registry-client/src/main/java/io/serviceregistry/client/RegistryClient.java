@@ -130,6 +130,16 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
+     * Changes the result of one check, and leaves the others. Instance and lease are judged as by {@link #update}.
+     *
+     * @param leaseId the lease of the caller; 0 means whoever holds the instance
+     * @throws CheckNotFoundException if the instance has no check of this name
+     */
+    public UpdateAnswer reportCheck(InstanceKey key, long leaseId, String name, CheckStatus status, String output) {
+        return join(async.reportCheck(key, leaseId, name, status, output), true);
+    }
+
+    /**
      * Removes an instance that the caller holds.
      *
      * @throws InstanceNotFoundException if there is no such instance

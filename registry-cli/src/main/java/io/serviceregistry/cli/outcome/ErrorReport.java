@@ -88,9 +88,13 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
         }
         ErrorReason reason = refused.reason();
         return switch (reason) {
-            case INVALID_FIELD, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE -> ExitCode.USAGE;
-            case INSTANCE_NOT_FOUND, LEASE_UNKNOWN, OVERRIDE_NOT_FOUND, MEMBER_NOT_FOUND, GRANT_NOT_FOUND ->
-                ExitCode.NOT_FOUND;
+            case INVALID_FIELD, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE, PROBE_REFUSED -> ExitCode.USAGE;
+            case INSTANCE_NOT_FOUND,
+                    LEASE_UNKNOWN,
+                    OVERRIDE_NOT_FOUND,
+                    MEMBER_NOT_FOUND,
+                    GRANT_NOT_FOUND,
+                    CHECK_NOT_FOUND -> ExitCode.NOT_FOUND;
             case UNAUTHENTICATED, PERMISSION_DENIED -> ExitCode.REFUSED;
             case LEASE_REPLACED -> ExitCode.FENCED;
             case INDETERMINATE, REQUEST_TOO_OLD -> ExitCode.INDETERMINATE;

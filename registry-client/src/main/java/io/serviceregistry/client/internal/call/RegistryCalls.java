@@ -39,6 +39,8 @@ import io.serviceregistry.proto.v1.RemoveMemberRequest;
 import io.serviceregistry.proto.v1.RemoveMemberResponse;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
+import io.serviceregistry.proto.v1.ReportCheckRequest;
+import io.serviceregistry.proto.v1.ReportCheckResponse;
 import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.proto.v1.RevokeGrantResponse;
@@ -108,6 +110,17 @@ public final class RegistryCalls implements RegistrationCalls {
     /** Updates under an id of its own. */
     public CompletableFuture<UpdateResponse> update(UpdateRequest.Builder request) {
         return identified((id, limits) -> send(update(request.setRequestId(id).build()), limits));
+    }
+
+    /** The result of one check. */
+    public CompletableFuture<ReportCheckResponse> reportCheck(ReportCheckRequest.Builder request) {
+        return identified((id, limits) -> send(
+                new Call<>(
+                        RegistrationServiceGrpc.getReportCheckMethod(),
+                        request.setRequestId(id).build(),
+                        CallKind.REPEATABLE_WRITE,
+                        ReportCheckResponse::getHeader),
+                limits));
     }
 
     @Override

@@ -7,6 +7,7 @@ import com.google.rpc.RetryInfo;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.CheckNotFoundException;
 import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.FeatureLevelTooLowException;
@@ -30,6 +31,7 @@ import io.serviceregistry.client.TokenExistsException;
 import io.serviceregistry.client.UnauthenticatedException;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
@@ -83,6 +85,8 @@ public final class StatusMapper {
             ErrorReason.GRANT_NOT_FOUND,
             ErrorReason.TOKEN_EXISTS,
             ErrorReason.TOO_MANY_GRANTS,
+            ErrorReason.CHECK_NOT_FOUND,
+            ErrorReason.PROBE_REFUSED,
             ErrorReason.FEATURE_LEVEL_TOO_LOW);
 
     /** The node itself is in trouble, whatever the request. */
@@ -121,7 +125,7 @@ public final class StatusMapper {
     /** The exception of a reason. */
     static RegistryException exception(ErrorDetails details, String message, @Nullable Throwable cause) {
         return switch (details.reason()) {
-            case INVALID_FIELD, REQUEST_ID_REUSED, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE ->
+            case INVALID_FIELD, REQUEST_ID_REUSED, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE, PROBE_REFUSED ->
                 new InvalidFieldException(message, details, cause);
             case INSTANCE_NOT_FOUND -> new InstanceNotFoundException(message, details, cause);
             case INSTANCE_EXISTS -> new InstanceExistsException(message, details, cause);
@@ -138,6 +142,7 @@ public final class StatusMapper {
             case UNAUTHENTICATED -> new UnauthenticatedException(message, details, cause);
             case PERMISSION_DENIED -> new PermissionDeniedException(message, details, cause);
             case GRANT_NOT_FOUND -> new GrantNotFoundException(message, details, cause);
+            case CHECK_NOT_FOUND -> new CheckNotFoundException(message, details, cause);
             case TOKEN_EXISTS -> new TokenExistsException(message, details, cause);
             case INDETERMINATE, REQUEST_TOO_OLD -> new IndeterminateException(message, details, cause);
             case TOO_MANY_REQUESTS_REMEMBERED,
@@ -206,23 +211,31 @@ public final class StatusMapper {
 
     /**
      * Whether whoever answered is no node of the registry, such as a node's port for HTTP or for its peers: every node has had every
-     * method from the first release on, except those of rights.
+     * method from the first release on, except those of rights and ReportCheck.
      */
     public static boolean isStranger(AttemptFailure failure) {
         if (errorInfo(failure).isPresent()) {
             return false;
         }
         return switch (failure.status().getCode()) {
-            case UNIMPLEMENTED -> !knowsNoRights(failure);
+            case UNIMPLEMENTED -> !knowsNoRights(failure) && !knowsNoReports(failure);
             case UNAVAILABLE -> false; // says a proxy whose node is away
             default -> saysHttpStatus(failure) || speaksNoHttp2(failure);
         };
     }
 
-    /** gRPC names the method that a server lacks. */
     private static boolean knowsNoRights(AttemptFailure failure) {
+        return lacks(failure, AccessServiceGrpc.SERVICE_NAME);
+    }
+
+    private static boolean knowsNoReports(AttemptFailure failure) {
+        return lacks(failure, RegistrationServiceGrpc.getReportCheckMethod().getFullMethodName());
+    }
+
+    /** gRPC names the method that a server lacks. */
+    private static boolean lacks(AttemptFailure failure, String name) {
         return failure.status().getCode() == Status.Code.UNIMPLEMENTED
-                && description(failure).contains(AccessServiceGrpc.SERVICE_NAME);
+                && description(failure).contains(name);
     }
 
     /** gRPC has these words where an answer has no status of its own. */
@@ -244,6 +257,9 @@ public final class StatusMapper {
     private static String text(AttemptFailure failure) {
         if (knowsNoRights(failure)) {
             return "the node runs an older version, which knows no rights and no history";
+        }
+        if (knowsNoReports(failure)) {
+            return "the node runs an older version, which takes checks by updates alone";
         }
         return isStranger(failure)
                 ? "no node of the registry answers there, but somebody else ("

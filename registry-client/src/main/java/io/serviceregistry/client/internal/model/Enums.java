@@ -8,11 +8,13 @@ import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.NodeRole;
+import io.serviceregistry.client.Probe;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.TlsMode;
 import io.serviceregistry.client.Verb;
+import io.serviceregistry.proto.v1.ProbeKind;
 
 /** One table for each enum that crosses the wire. */
 final class Enums {
@@ -78,6 +80,9 @@ final class Enums {
 
     static final EnumTable<io.serviceregistry.proto.v1.AccessMode, AccessMode> ACCESS_MODE = new EnumTable<>(
             io.serviceregistry.proto.v1.AccessMode.class, AccessMode.class, "ACCESS_MODE_", AccessMode.UNRECOGNIZED);
+
+    static final EnumTable<ProbeKind, Probe.Kind> PROBE_KIND =
+            new EnumTable<>(ProbeKind.class, Probe.Kind.class, "PROBE_KIND_", Probe.Kind.UNRECOGNIZED);
 
     private Enums() {}
 }

@@ -1,6 +1,5 @@
 package io.serviceregistry.client.internal.model;
 
-import io.serviceregistry.client.Check;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
@@ -50,10 +49,7 @@ final class InstanceMapper {
                 wire.getZone(),
                 wire.getWeight() == 0 ? InstanceSpec.DEFAULT_WEIGHT : wire.getWeight(),
                 Enums.REPORTED_STATUS.toPublic(wire.getStatus()),
-                wire.getChecksList().stream()
-                        .map(check -> new Check(
-                                check.getName(), Enums.CHECK_STATUS.toPublic(check.getStatus()), check.getOutput()))
-                        .toList(),
+                wire.getChecksList().stream().map(CheckMapper::check).toList(),
                 lease(wire.getLease()));
     }
 

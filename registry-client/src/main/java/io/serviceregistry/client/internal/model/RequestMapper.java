@@ -1,6 +1,6 @@
 package io.serviceregistry.client.internal.model;
 
-import io.serviceregistry.client.Check;
+import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
@@ -24,6 +24,7 @@ import io.serviceregistry.proto.v1.ListOverridesRequest;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.Metadata;
 import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.ReportCheckRequest;
 import io.serviceregistry.proto.v1.ServiceKey;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.UpdateRequest;
@@ -59,13 +60,24 @@ public final class RequestMapper {
         }
         if (update.checks() != null) {
             Checks.Builder checks = Checks.newBuilder();
-            update.checks().forEach(check -> checks.addChecks(check(check)));
+            update.checks().forEach(check -> checks.addChecks(CheckMapper.toWire(check)));
             request.setChecks(checks);
         }
         if (update.weight() != null) {
             request.setWeight(update.weight());
         }
         return request;
+    }
+
+    /** The result of one check; lease id 0 means whoever holds the instance. */
+    public static ReportCheckRequest.Builder reportCheck(
+            InstanceKey key, long leaseId, String name, CheckStatus status, String output) {
+        return ReportCheckRequest.newBuilder()
+                .setKey(key(key))
+                .setLeaseId(leaseId)
+                .setName(name)
+                .setStatus(Enums.CHECK_STATUS.toWire(status))
+                .setOutput(output);
     }
 
     /** A removal; lease id 0 means whoever holds it. */
@@ -195,7 +207,7 @@ public final class RequestMapper {
                     .setName(endpoint.name())
                     .setUri(endpoint.uri()));
         }
-        spec.checks().forEach(check -> wire.addChecks(check(check)));
+        spec.checks().forEach(check -> wire.addChecks(CheckMapper.toWire(check)));
         return wire.build();
     }
 
@@ -212,14 +224,6 @@ public final class RequestMapper {
             wire.setRemoveAfterMillis(lease.removeAfter().toMillis());
         }
         return wire.build();
-    }
-
-    private static io.serviceregistry.proto.v1.Check check(Check check) {
-        return io.serviceregistry.proto.v1.Check.newBuilder()
-                .setName(check.name())
-                .setStatus(Enums.CHECK_STATUS.toWire(check.status()))
-                .setOutput(check.output())
-                .build();
     }
 
     /** How fresh an answer must be. */

@@ -76,6 +76,7 @@ class CallCountsTest {
                         "ReleaseHold",
                         "RemoveMember",
                         "Renew",
+                        "ReportCheck",
                         "SetOverride",
                         "Status",
                         "TransferLeadership",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.serviceregistry.client.CheckNotFoundException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.GrantNotFoundException;
@@ -52,6 +53,8 @@ class StatusMapperTest {
             Map.entry("PERMISSION_DENIED", PermissionDeniedException.class),
             Map.entry("PERMISSION_CHANGED", UnavailableException.class),
             Map.entry("GRANT_NOT_FOUND", GrantNotFoundException.class),
+            Map.entry("CHECK_NOT_FOUND", CheckNotFoundException.class),
+            Map.entry("PROBE_REFUSED", InvalidFieldException.class),
             Map.entry("TOKEN_EXISTS", TokenExistsException.class),
             Map.entry("TOO_MANY_GRANTS", LimitExceededException.class),
             Map.entry("TOO_MANY_OVERRIDES", LimitExceededException.class),

@@ -1,0 +1,75 @@
+package io.serviceregistry.client.internal.model;
+
+import io.serviceregistry.client.Check;
+import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.client.Probe;
+import io.serviceregistry.proto.v1.ProbeKind;
+import java.time.Duration;
+
+/** Checks and their probes, to what the wire carries and back. */
+final class CheckMapper {
+    private CheckMapper() {}
+
+    static io.serviceregistry.proto.v1.Check toWire(Check check) {
+        io.serviceregistry.proto.v1.Check.Builder wire = io.serviceregistry.proto.v1.Check.newBuilder()
+                .setName(check.name())
+                .setOutput(check.output())
+                .setRemoveAfterMillis(
+                        check.removeAfter() == null ? 0 : check.removeAfter().toMillis())
+                .setSinceMillis(check.sinceMillis());
+        if (check.probe() != null) {
+            wire.setProbe(toWire(check.probe()));
+        }
+        // Beside a probe, no status means critical. A node too old for probes refuses that,
+        // where it would else drop the probe and keep the instance DOWN for ever.
+        if (check.probe() == null || check.status() != CheckStatus.CRITICAL) {
+            wire.setStatus(Enums.CHECK_STATUS.toWire(check.status()));
+        }
+        return wire.build();
+    }
+
+    private static io.serviceregistry.proto.v1.Probe toWire(Probe probe) {
+        return io.serviceregistry.proto.v1.Probe.newBuilder()
+                .setKind(Enums.PROBE_KIND.toWire(probe.kind(), ProbeKind.PROBE_KIND_UNSPECIFIED))
+                .setEndpoint(probe.endpoint())
+                .setPath(probe.path())
+                .setMethod(probe.method())
+                .putAllHeaders(probe.headers())
+                .addAllStatuses(probe.statuses())
+                .setBodyContains(probe.bodyContains())
+                .setSkipVerify(probe.skipVerify())
+                .setIntervalMillis(probe.interval().toMillis())
+                .setTimeoutMillis(probe.timeout().toMillis())
+                .setSuccesses(probe.successes())
+                .setFailures(probe.failures())
+                .build();
+    }
+
+    static Check check(io.serviceregistry.proto.v1.Check wire) {
+        return new Check(
+                wire.getName(),
+                wire.hasProbe() && wire.getStatusValue() == 0
+                        ? CheckStatus.CRITICAL
+                        : Enums.CHECK_STATUS.toPublic(wire.getStatus()),
+                wire.getOutput(),
+                wire.hasProbe() ? probe(wire.getProbe()) : null,
+                wire.getRemoveAfterMillis() > 0 ? Duration.ofMillis(wire.getRemoveAfterMillis()) : null,
+                wire.getSinceMillis());
+    }
+
+    private static Probe probe(io.serviceregistry.proto.v1.Probe wire) {
+        return new Probe(
+                Enums.PROBE_KIND.toPublic(wire.getKind()),
+                wire.getEndpoint(),
+                wire.getPath(),
+                wire.getMethod(),
+                wire.getHeadersMap(),
+                wire.getStatusesList(),
+                wire.getBodyContains(),
+                wire.getSkipVerify(),
+                Duration.ofMillis(wire.getIntervalMillis()),
+                Duration.ofMillis(wire.getTimeoutMillis()),
+                wire.getSuccesses(),
+                wire.getFailures());
+    }
+}
