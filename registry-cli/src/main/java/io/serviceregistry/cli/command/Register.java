@@ -35,6 +35,9 @@ final class Register implements Callable<Integer> {
     @Mixin
     private SpecArguments arguments = new SpecArguments();
 
+    @Mixin
+    private ProbeArguments probes = new ProbeArguments();
+
     @Option(names = "--if-absent", description = "Refuse when the instance is there, rather than take it over.")
     private boolean ifAbsent;
 
@@ -59,7 +62,7 @@ final class Register implements Callable<Integer> {
                     Objects.requireNonNull(command).commandLine(),
                     "a COMMAND needs --keep-alive: " + String.join(" ", program));
         }
-        InstanceSpec spec = arguments.spec();
+        InstanceSpec spec = arguments.spec(probes, keepAlive);
         if (keepAlive) {
             return new KeptAlive(session, spec, ifAbsent).run(program);
         }

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.command;
 import io.serviceregistry.cli.output.InstanceJson;
 import io.serviceregistry.cli.output.InstanceText;
 import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceAnswer;
 import io.serviceregistry.client.RegistryClient;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -28,13 +29,15 @@ final class ShowInstance implements Callable<Integer> {
     @Override
     public Integer call() {
         try (RegistryClient client = session.connect()) {
-            Instance instance =
-                    client.getInstance(arguments.key(), consistency.options()).instance();
+            InstanceAnswer answer = client.getInstance(arguments.key(), consistency.options());
+            Instance instance = answer.instance();
             session.answer(
                     InstanceJson.of(instance),
                     () -> session.terminal()
                             .answer(InstanceText.details(
-                                    instance, session.terminal().style())));
+                                    instance,
+                                    answer.header().registryTimeMillis(),
+                                    session.terminal().style())));
         }
         return 0;
     }

@@ -6,6 +6,7 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.ReportedStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,7 +40,8 @@ final class SpecArguments {
             names = "--ttl",
             paramLabel = "DURATION|none",
             converter = DurationOrWord.Ttl.class,
-            description = "Lapses after so long without a renewal; none: stays until deregistered. Default: 15s.")
+            description = "Lapses after so long without a renewal; none: stays until deregistered."
+                    + " Default: 15s, but none with --probe and without --keep-alive.")
     private @Nullable DurationOrWord ttl;
 
     @Option(
@@ -79,7 +81,9 @@ final class SpecArguments {
             description = "A named check: passing, warning or critical, and what it printed; repeatable.")
     private List<Check> checks = new ArrayList<>();
 
-    InstanceSpec spec() {
+    /** An instance that the cluster checks and nobody renews has no TTL unless one is given. */
+    InstanceSpec spec(ProbeArguments probes, boolean renewed) {
+        Duration defaultTtl = probes.isGiven() && !renewed ? null : LeasePolicy.DEFAULT.ttl();
         return new InstanceSpec(
                 new InstanceKey(namespace.value(), service, id),
                 endpoints,
@@ -88,9 +92,9 @@ final class SpecArguments {
                 zone,
                 weight,
                 status,
-                checks,
+                probes.with(checks),
                 new LeasePolicy(
-                        ttl == null ? LeasePolicy.DEFAULT.ttl() : ttl.duration(),
+                        ttl == null ? defaultTtl : ttl.duration(),
                         removeAfter == null ? LeasePolicy.DEFAULT.removeAfter() : removeAfter.duration()));
     }
 }

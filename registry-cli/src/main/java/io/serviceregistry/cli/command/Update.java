@@ -6,6 +6,7 @@ import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.UpdateAnswer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,8 +43,11 @@ final class Update implements Callable<Integer> {
             names = "--check",
             paramLabel = "NAME=RESULT[:OUTPUT]",
             converter = CheckConverter.class,
-            description = "A named check; repeatable. All checks given replace all checks there were.")
-    private @Nullable List<Check> checks;
+            description = "A named check; repeatable. All checks and probes given replace all there were.")
+    private List<Check> reported = new ArrayList<>();
+
+    @Mixin
+    private ProbeArguments probes = new ProbeArguments();
 
     @Option(names = "--weight", paramLabel = "N", description = "Its share of the calls relative to its peers.")
     private @Nullable Integer weight;
@@ -63,13 +67,14 @@ final class Update implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (status == null && metadata == null && checks == null && weight == null) {
+        List<Check> checks = probes.with(reported);
+        if (status == null && metadata == null && checks.isEmpty() && weight == null) {
             throw new ParameterException(
                     Objects.requireNonNull(command).commandLine(),
-                    "nothing to update: give --status, --meta, --check or --weight");
+                    "nothing to update: give --status, --meta, --check, --probe or --weight");
         }
-        InstanceUpdate update =
-                new InstanceUpdate(instance.key(), lease, expectedRevision, status, metadata, checks, weight);
+        InstanceUpdate update = new InstanceUpdate(
+                instance.key(), lease, expectedRevision, status, metadata, checks.isEmpty() ? null : checks, weight);
         try (RegistryClient client = session.connect()) {
             UpdateAnswer answer = client.update(update);
             session.answer(

@@ -3,8 +3,10 @@ package io.serviceregistry.cli.output;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.client.Check;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.Probe;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -56,12 +58,33 @@ public final class InstanceJson {
 
     private static ArrayNode checks(InstanceSpec spec) {
         ArrayNode checks = JsonNodeFactory.instance.arrayNode();
-        spec.checks()
-                .forEach(check -> checks.addObject()
-                        .put("name", check.name())
-                        .put("status", check.status().name())
-                        .put("output", check.output()));
+        for (Check check : spec.checks()) {
+            ObjectNode json = checks.addObject()
+                    .put("name", check.name())
+                    .put("status", check.status().name())
+                    .put("output", check.output())
+                    .put("since_millis", check.sinceMillis() == 0 ? null : check.sinceMillis());
+            putMillis(json, "remove_after_millis", check.removeAfter());
+            json.set("probe", check.probe() == null ? json.nullNode() : probe(check.probe()));
+        }
         return checks;
+    }
+
+    private static ObjectNode probe(Probe probe) {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("kind", probe.kind().name())
+                .put("endpoint", probe.endpoint())
+                .put("path", probe.path())
+                .put("method", probe.method());
+        probe.headers().forEach(json.putObject("headers")::put);
+        probe.statuses().forEach(json.putArray("statuses")::add);
+        return json.put("body_contains", probe.bodyContains())
+                .put("skip_verify", probe.skipVerify())
+                .put("interval_millis", probe.interval().toMillis())
+                .put("timeout_millis", probe.timeout().toMillis())
+                .put("successes", probe.successes())
+                .put("failures", probe.failures());
     }
 
     private static void putMillis(ObjectNode json, String key, @Nullable Duration duration) {

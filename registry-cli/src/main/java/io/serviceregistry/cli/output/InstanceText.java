@@ -1,10 +1,12 @@
 package io.serviceregistry.cli.output;
 
 import io.serviceregistry.cli.output.Table.Cell;
+import io.serviceregistry.client.Check;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.Probe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +37,8 @@ public final class InstanceText {
         return table;
     }
 
-    /** Everything about one instance, a line for each thing. */
-    public static List<String> details(Instance instance, Style style) {
+    /** Everything about one instance, a line for each thing, at a registry time. */
+    public static List<String> details(Instance instance, long nowMillis, Style style) {
         List<String> lines = new ArrayList<>();
         lines.add(labelled("instance", instance.key().toString()));
         lines.add(label("status") + style.paint(tone(instance.status()), statusWord(instance)) + why(instance));
@@ -44,12 +46,7 @@ public final class InstanceText {
         if (instance.override() != null) {
             lines.add(labelled("override", OverrideText.line(instance.override())));
         }
-        instance.spec()
-                .checks()
-                .forEach(check -> lines.add(labelled(
-                        "check",
-                        check.name() + " " + check.status()
-                                + (check.output().isEmpty() ? "" : ": " + check.output()))));
+        instance.spec().checks().forEach(check -> lines.addAll(check(check, nowMillis)));
         instance.spec().endpoints().forEach(endpoint -> lines.add(labelled("endpoint", endpoint(endpoint))));
         lines.add(labelled("zone", orDash(instance.spec().zone())));
         lines.add(labelled("weight", Integer.toString(instance.spec().weight())));
@@ -64,6 +61,30 @@ public final class InstanceText {
         lines.add(labelled("lapses", Integer.toString(instance.lapses())));
         lines.add(labelled("registered", "at revision " + instance.registeredRevision()));
         lines.add(labelled("modified", "at revision " + instance.modifiedRevision() + ": " + instance.reason()));
+        return lines;
+    }
+
+    private static List<String> check(Check check, long nowMillis) {
+        List<String> lines = new ArrayList<>();
+        String age = check.sinceMillis() == 0
+                ? ""
+                : " for " + HumanDuration.format(Duration.ofMillis(nowMillis - check.sinceMillis()));
+        lines.add(labelled(
+                "check",
+                check.name() + " " + check.status() + age + (check.output().isEmpty() ? "" : ": " + check.output())));
+        Probe probe = check.probe();
+        if (probe != null) {
+            String target = (probe.path().isEmpty() ? "" : " " + probe.path())
+                    + (probe.endpoint().isEmpty() ? "" : " at " + probe.endpoint());
+            lines.add(labelled(
+                    "",
+                    "run by the cluster: " + probe.kind() + target + " every "
+                            + HumanDuration.format(probe.interval())));
+        }
+        if (check.removeAfter() != null) {
+            lines.add(labelled(
+                    "", "removes the instance when critical for " + HumanDuration.format(check.removeAfter())));
+        }
         return lines;
     }
 

@@ -37,7 +37,8 @@ class JsonShapeTest {
             {"instance_id":"p1","namespace":"default","service":"payments","status":"UP","reported_status":"UP",\
             "healthy":true,"held":false,"override":null,"endpoints":[{"name":"http","uri":"http://127.0.0.1:8001"},\
             {"name":"","uri":"grpc://127.0.0.1:9001"}],"zone":"a","weight":100,"tags":["canary"],\
-            "metadata":{"version":"2"},"checks":[{"name":"disk","status":"PASSING","output":"41% free"}],\
+            "metadata":{"version":"2"},"checks":[{"name":"disk","status":"PASSING","output":"41% free",\
+            "since_millis":null,"remove_after_millis":null,"probe":null}],\
             "lease_id":12,"ttl_millis":300000,"remove_after_millis":60000,"lease_remaining_millis":299400,\
             "renewals":340,"lapses":1,"reason":"UPDATED","registered_revision":7,"modified_revision":9,\
             "registered_at_millis":100000,"modified_at_millis":110000}""";

@@ -37,7 +37,7 @@ class TextTest {
 
     @Test
     void anInstanceTellsWhyItsStatusIsWhatItIs() {
-        assertThat(InstanceText.details(Fixtures.overriddenInstance(), Style.PLAIN))
+        assertThat(InstanceText.details(Fixtures.overriddenInstance(), 0, Style.PLAIN))
                 .contains(
                         "instance      default/payments/p1",
                         "status        DRAINING, by override",
@@ -48,7 +48,7 @@ class TextTest {
                         "ttl           lapses after 5m without a renewal, is removed 1m later",
                         "remaining     4.3s",
                         "modified      at revision 9: OVERRIDDEN");
-        assertThat(InstanceText.details(Fixtures.lapsedInstance("p2"), Style.PLAIN))
+        assertThat(InstanceText.details(Fixtures.lapsedInstance("p2"), 0, Style.PLAIN))
                 .contains("status        LAPSED, its holder is silent");
     }
 
