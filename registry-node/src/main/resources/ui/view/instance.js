@@ -54,10 +54,18 @@ function details(instance) {
 }
 
 function checks(all) {
-  return all.length === 0 ? none() : table(['Check', 'Result', 'Output'], all.map(check => el.tr({key: check.name},
+  return all.length === 0 ? none() : table(['Check', 'Result', 'Changed', 'Output', 'Run by'], all.map(check => el.tr({key: check.name},
       el.th({scope: 'row'}, check.name),
       el.td(null, chip(name(check.status, 'CHECK_STATUS_'))),
-      el.td({class: 'mono wrap'}, check.output))), {label: 'Checks', pairs: true});
+      el.td(null, Number(check.since_millis) > 0 ? ago(check.since_millis) : el.span({class: 'dim'}, '–')),
+      el.td({class: 'mono wrap'}, check.output),
+      el.td({class: 'wrap'}, runBy(check)))), {label: 'Checks'});
+}
+
+function runBy({probe, remove_after_millis: removeAfter}) {
+  const run = probe && [name(probe.kind, 'PROBE_KIND_'), probe.method, probe.path, probe.endpoint && `at ${probe.endpoint}`].filter(Boolean).join(' ');
+  return el.div(null, probe ? `the cluster: ${run} every ${duration(Number(probe.interval_millis))}` : 'its owner',
+      Number(removeAfter) > 0 ? el.div({class: 'dim'}, `Removes the instance when critical for ${duration(Number(removeAfter))}.`) : null);
 }
 
 function metadata(entries) {

@@ -73,7 +73,7 @@ function row(instance) {
       el.th({scope: 'row', class: 'clip', title: [spec.key.instance_id, ...spec.tags].join(', ')},
           instanceLink(spec.key), el.span({class: 'tags'}, spec.tags.slice(0, 6).map(tag => badge(tag)))),
       el.td(null, statusChip(instance.status), instance.override ? overrideBadge(instance.override) : null,
-          instance.held && instance.healthy ? badge('held', 'warn') : null),
+          instance.held && instance.healthy ? badge('held', 'warn') : null, troubledChecks(spec.checks)),
       el.td({class: 'clip', title: spec.endpoints.map(each => each.uri).join(', ')},
           more.length > 0 ? el.span({class: 'dim', 'aria-label': `and ${more.length} more`}, `+${more.length} `) : null,
           endpoint ? endpointText(endpoint, isWebAddress(endpoint.uri)) : el.span({class: 'dim'}, 'none')),
@@ -96,4 +96,11 @@ export function overrideButtons(instance) {
     own ? el.button({type: 'button', 'aria-label': `Clear the override of ${key.instance_id}`, onClick: () => askClear({instance: key})}, 'Clear…') : null,
     el.button({type: 'button', 'aria-label': `Override ${key.instance_id}`, onClick: () => askOverride({instance: key}, own)}, 'Override…'),
   ];
+}
+
+/** The checks that do not pass, with their outputs for whoever points at them. */
+function troubledChecks(checks) {
+  const troubled = checks.filter(check => check.status !== 'CHECK_STATUS_PASSING');
+  return troubled.length === 0 ? null
+      : el.span({title: troubled.map(check => `${check.name}: ${check.output}`).join('\n')}, badge(plural(troubled.length, 'check'), 'warn'));
 }

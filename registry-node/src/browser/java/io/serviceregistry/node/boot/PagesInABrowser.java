@@ -93,6 +93,31 @@ class PagesInABrowser {
     }
 
     @Test
+    void checksAreShownWithOutputAndAgeAndWithoutSecrets() throws Exception {
+        String checked = """
+                "endpoints": [{"uri": "%s"}], %s, "checks": [{"name": "queue", "status": "passing"},
+                  {"name": "ready", "remove_after_millis": 5400000,
+                   "probe": {"kind": "http", "path": "/readyz", "headers": {"X-Key": "s3cret"}}}]""".formatted(nodes.http("n1"), FOR_EVER);
+        // Refused until the feature level has risen.
+        await().atMost(PATIENCE).untilAsserted(() -> register("n1", "checked", "c1", checked));
+        Page page = chromium.open(nodes.http("n2") + "/ui/#/services/default/checked");
+        assertThat(row(page, "c1")).containsText("1 check");
+        Chromium.picture(page, "checks-of-a-service");
+        follow(page, "c1");
+        assertThat(row(page, "ready")).containsText(Pattern.compile("HTTP GET /readyz every 10s.*critical for 1h 30m"));
+
+        send(
+                "PATCH",
+                "n3",
+                path("checked") + "/c1/checks/queue",
+                "{\"status\": \"warning\", \"output\": \"1,204 messages behind\"}");
+        assertThat(row(page, "queue"))
+                .containsText(Pattern.compile("WARNING.*[0-9]s ago.*1,204 messages behind.*its owner"));
+        assertThat(page.content()).doesNotContain("s3cret");
+        Chromium.picture(page, "checks");
+    }
+
+    @Test
     void thePageOutlivesItsNodeAndSeesANewLeader() throws Exception {
         String former = leader();
         String other = nodes.others(former).get(0);
