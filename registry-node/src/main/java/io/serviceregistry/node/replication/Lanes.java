@@ -79,7 +79,7 @@ final class Lanes {
 
     /**
      * Whether to send what waits although so many writes are under way: only once as many wait. A round costs the cluster as much as
-     * some tens of writes. So many writers fill few rounds, without a clock. Few writers and renewals do not wait.
+     * some tens of writes. So many writers fill few rounds. Few writers and renewals do not wait.
      */
     boolean isWorthARoundBeside(int underWay) {
         if (underWay <= FEW_WRITES || depth(Lane.RENEWAL) > 0) {

@@ -102,7 +102,7 @@ final class Proposer {
         CatalogView view = views.current();
         StateImage image = view.image();
         long timeMillis = clock.read(image.timeMillis(), nowNanos);
-        if (inFlight.entries.get() >= config.maxInFlight() || !lanes.isWorthARoundBeside(inFlight.writes.get())) {
+        if (inFlight.entries.get() >= config.maxInFlight() || gathers(nowNanos)) {
             nudge(nowNanos);
             return false;
         }
@@ -121,6 +121,12 @@ final class Proposer {
         boolean dated = !commands.isEmpty() && image.featureLevel() >= FeatureLevel.RIGHTS;
         propose(new Entry(now, timeMillis, commands, dated ? wallMillis.getAsLong() : 0), writes, own);
         return true;
+    }
+
+    /** For two ticks at most: the answer to what is under way may be lost, and duties must go on. */
+    private boolean gathers(long nowNanos) {
+        return nowNanos - proposedAtNanos < 2 * config.tick().toNanos()
+                && !lanes.isWorthARoundBeside(inFlight.writes.get());
     }
 
     /**

@@ -254,7 +254,7 @@ class ProposerTest {
     }
 
     @Test
-    void besideManyWritesTheNextEntryWaitsForAsManyOrForARenewalOrForTheAnswer() {
+    void besideManyWritesTheNextEntryWaitsForAsManyOrForARenewalOrForTwoTicks() {
         lead();
         for (int entry = 0; entry < 2; entry++) {
             for (int i = 0; i < Lanes.FEW_WRITES; i++) {
@@ -269,7 +269,7 @@ class ProposerTest {
         offered(Lane.REGISTRATION, new Barrier());
         assertThat(turn()).isFalse();
 
-        log.commitAll();
+        clock.advance(TICK.multipliedBy(2));
 
         assertThat(turn()).isTrue();
     }
