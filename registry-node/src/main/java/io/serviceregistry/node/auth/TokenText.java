@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Tokens of the registry: {@code reg_NAME_SECRET}. The secret is 256 random bits, so a quick hash keeps it as well as a slow one. */
 public final class TokenText {
-    static final String PREFIX = "reg_";
+    public static final String PREFIX = "reg_";
 
     /** Claimed by a text that only begins as a token does. No grant has this name, and no part of the secret gets into a message. */
     public static final String UNREADABLE = "?";

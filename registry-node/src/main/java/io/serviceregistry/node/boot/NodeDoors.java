@@ -51,7 +51,7 @@ record NodeDoors(
     /** All that the configuration asks for; none listens yet. */
     Stream<Door> all() {
         CallMeters calls = new CallMeters(metrics);
-        List<BindableService> api = PublicApi.of(useCases, gate, cluster, consensus, threads.backups());
+        List<BindableService> api = PublicApi.of(useCases, gate, cluster, consensus, threads.backups(), threads.rpc());
         return Stream.concat(
                 Stream.of(new GrpcServer(
                         Listener.forClients(config, tls, rooms),

@@ -24,7 +24,8 @@ public final class GrpcPort {
 
     /**
      * The window that gRPC begins with. Unless it is set, gRPC tunes it by a ping for each message that comes to a quiet connection
-     * ({@code AbstractNettyHandler.FlowControlPinger}), which doubles the packets of small calls.
+     * ({@code AbstractNettyHandler.FlowControlPinger}), which doubles the packets of small calls. It still carries 10 MB a second
+     * over a round trip of 100 ms.
      */
     public static final int WINDOW_BYTES = 1 << 20;
 

@@ -3,6 +3,7 @@ package io.serviceregistry.node.rpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
+import io.serviceregistry.node.auth.TokenText;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.util.Set;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where calls begin. The frequent ones stay on the thread of their connection: gRPC would hand each over three times, for its headers,
- * its message and its end, and that costs more than their work. They never block. All others go to {@code pool}.
+ * its message and its end, and that costs more than their work. All others go to {@code pool}, and so does a call with a JWT, whose
+ * signature takes a millisecond.
  */
 record CallThreads(Executor pool) implements ServerCallExecutorSupplier {
     private static final Set<String> FREQUENT = Set.of(
@@ -21,6 +23,12 @@ record CallThreads(Executor pool) implements ServerCallExecutorSupplier {
     /** Null keeps the server's own executor, which is a direct one. */
     @Override
     public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-        return FREQUENT.contains(call.getMethodDescriptor().getFullMethodName()) ? null : pool;
+        return stays(call.getMethodDescriptor().getFullMethodName(), headers) ? null : pool;
+    }
+
+    static boolean stays(String method, Metadata headers) {
+        String shown = headers.get(Callers.AUTHORIZATION);
+        boolean mayBeSigned = shown != null && !shown.startsWith("Bearer " + TokenText.PREFIX);
+        return !mayBeSigned && FREQUENT.contains(method);
     }
 }

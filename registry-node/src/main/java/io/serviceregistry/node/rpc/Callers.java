@@ -15,7 +15,7 @@ import java.util.Objects;
 
 /** Who makes the call of this thread. Before the services of the gRPC door it notes where each call comes from, and what it shows. */
 final class Callers implements ServerInterceptor {
-    private static final Metadata.Key<String> AUTHORIZATION =
+    static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<String> ADDRESS = Context.keyWithDefault("caller-address", "");
     private static final Context.Key<Credentials> CREDENTIALS =

@@ -38,6 +38,9 @@ import io.serviceregistry.proto.v1.NamespaceSummary;
 import io.serviceregistry.proto.v1.StatusCount;
 import io.serviceregistry.proto.v1.WatchRequest;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * The door of {@link Discovery} and {@link Watches}.
@@ -49,6 +52,10 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
     private static final Map<Discovery.EmptyReason, EmptyReason> EMPTY_REASONS =
             EnumPairs.toSchema(Discovery.EmptyReason.class, EmptyReason.class, "EMPTY_REASON_");
 
+    /** Instances that are chosen and encoded in about a millisecond. */
+    private static final int SMALL_SERVICE = 100;
+
+    private final Executor largeAnswers;
     private final Discovery discovery;
     private final NamespaceList namespaces;
     private final PastChanges pastChanges;
@@ -62,6 +69,7 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
             NamespaceList namespaces,
             PastChanges pastChanges,
             Watches watches,
+            Executor largeAnswers,
             Cluster cluster,
             ConsensusView consensus) {
         this.discovery = discovery;
@@ -69,6 +77,7 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
         this.pastChanges = pastChanges;
         this.headers = new HeaderMapper(cluster, consensus);
         this.watches = watches;
+        this.largeAnswers = largeAnswers;
         EncodedInstances instances = new EncodedInstances();
         this.selections = new EncodedSelections(instances);
         this.watched = new WatchMapper(headers, instances, watches);
@@ -100,8 +109,22 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
         UnaryCall.answer(
                 observer,
                 Kind.READ,
-                () -> discovery.discover(Callers.current(), RequestMapper.discover(request)),
-                answer -> response(answer, request.getWithoutLeaseState()));
+                () -> discovery
+                        .discover(Callers.current(), RequestMapper.discover(request))
+                        .thenCompose(answer -> encode(answer, request.getWithoutLeaseState())),
+                Function.identity());
+    }
+
+    /** This may be the thread of a connection ({@link CallThreads}), where the renewals of others wait. */
+    private CompletableFuture<ByteString> encode(ServiceAnswer answer, boolean withoutLeases) {
+        boolean large = answer.from()
+                .view()
+                .findService(answer.service())
+                .filter(service -> service.instances().size() > SMALL_SERVICE)
+                .isPresent();
+        return large
+                ? CompletableFuture.supplyAsync(() -> response(answer, withoutLeases), largeAnswers)
+                : CompletableFuture.completedFuture(response(answer, withoutLeases));
     }
 
     @Override

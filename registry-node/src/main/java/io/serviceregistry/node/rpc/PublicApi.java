@@ -16,9 +16,15 @@ public final class PublicApi {
      * Puts use cases behind the schema.
      *
      * @param backups each task writes one backup, and blocks for as long as its caller reads
+     * @param largeAnswers makes what would keep the thread of a connection for long
      */
     public static List<BindableService> of(
-            UseCases useCases, AdmissionControl gate, Cluster cluster, ConsensusView consensus, Executor backups) {
+            UseCases useCases,
+            AdmissionControl gate,
+            Cluster cluster,
+            ConsensusView consensus,
+            Executor backups,
+            Executor largeAnswers) {
         return List.of(
                 new RegistrationGrpcService(useCases.registrations(), gate, cluster, consensus),
                 new DiscoveryGrpcService(
@@ -26,6 +32,7 @@ public final class PublicApi {
                         useCases.namespaces(),
                         useCases.pastChanges(),
                         useCases.watches(),
+                        largeAnswers,
                         cluster,
                         consensus),
                 new AdminGrpcService(

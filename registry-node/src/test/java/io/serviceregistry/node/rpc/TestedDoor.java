@@ -160,7 +160,7 @@ public final class TestedDoor implements AutoCloseable {
                 new PastChanges("local", reads, admission, hub.history()),
                 new Granting("local", auth, reads, submissions, admission),
                 new ServiceHistory("local", reads, admission));
-        services = PublicApi.of(useCases, admission, CLUSTER, consensus, backupThreads);
+        services = PublicApi.of(useCases, admission, CLUSTER, consensus, backupThreads, Runnable::run);
         server = new GrpcServer(
                 loopback("cluster.members[0].grpc", 0), services, limits, admission, answers, Runnable::run);
         peers = new PeerServer(
