@@ -21,6 +21,7 @@
   <!-- The node comes before the client: client tests run against a real embedded cluster (test scope only). -->
   <modules>
     <module>registry-proto</module>
+    <module>registry-checks</module>
     <module>registry-node</module>
     <module>registry-client</module>
     <module>registry-client/examples</module>
@@ -194,6 +195,11 @@
       <dependency>
         <groupId>io.serviceregistry</groupId>
         <artifactId>registry-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.serviceregistry</groupId>
+        <artifactId>registry-checks</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

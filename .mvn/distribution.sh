@@ -5,9 +5,12 @@
 is_built() {
   local lib=$checkout/$1/target/dist/lib module sources=("$checkout/pom.xml")
   [ -d "$lib" ] || return 1
-  for module in "$1" registry-proto registry-client; do
-    # Of the client the node has nothing.
-    [ "$1/$module" = registry-node/registry-client ] || sources+=("$checkout/$module/pom.xml" "$checkout/$module/src/main")
+  for module in "$1" registry-proto registry-checks registry-client; do
+    case $1:$module in
+      # These have nothing of those.
+      registry-node:registry-client | registry-bench:registry-checks | */examples:registry-checks) ;;
+      *) sources+=("$checkout/$module/pom.xml" "$checkout/$module/src/main") ;;
+    esac
   done
   [ -z "$(find "${sources[@]}" -newer "$lib" -print -quit)" ]
 }

@@ -44,6 +44,11 @@
       </dependency>
       <dependency>
         <groupId>io.serviceregistry</groupId>
+        <artifactId>registry-checks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.serviceregistry</groupId>
         <artifactId>registry-node</artifactId>
         <version>${project.version}</version>
       </dependency>

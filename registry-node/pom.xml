@@ -20,6 +20,10 @@
       <artifactId>registry-proto</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.serviceregistry</groupId>
+      <artifactId>registry-checks</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>
     </dependency>

@@ -1,0 +1,74 @@
+package io.serviceregistry.checks;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Runs checks: thousands on a few threads, since none waits for a service. All methods are for any thread.
+ *
+ * <p>Each probe has a connection of its own, so a service that takes no new connections fails. An output never quotes the
+ * service, and is the same for the same finding: a check is no way to read what only the checker can reach.
+ */
+public final class CheckEngine implements AutoCloseable {
+    private static final int MAX_THREADS = 4; // only handshakes of TLS need more than one
+
+    private final EventLoopGroup loops;
+    private final Lookups lookups;
+    private final Dialler dialler;
+    private final Timetable timetable;
+
+    /** Makes an engine whose threads are daemons, and have names that begin with {@code name}. */
+    @SuppressWarnings("deprecation") // a node that is embedded in Spring Boot 3 runs on its Netty 4.1
+    public CheckEngine(String name, AddressRule rule) {
+        int threads = Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors());
+        loops = new NioEventLoopGroup(threads, new DefaultThreadFactory(name, true));
+        lookups = new Lookups(new DefaultThreadFactory(name + "-names", true));
+        dialler = new Dialler(loops, lookups, rule);
+        timetable = new Timetable(loops.next(), System::nanoTime, new SplittableRandom());
+    }
+
+    /** Passes when the port takes a connection. Sends nothing, not even a handshake of TLS. */
+    public Prober tcp(Target target) {
+        return () -> dialler.dial(target, (channel, finding) -> finding.complete(Finding.passing("connected")));
+    }
+
+    /** Asks by HTTP/1.1. */
+    public Prober http(Target target, HttpQuestion question) {
+        return () -> dialler.dial(target, (channel, finding) -> new HttpProbe(question, finding).ask(channel, target));
+    }
+
+    /** Passes when {@code grpc.health.v1.Health} says that the service is serving; an empty name means the whole server. */
+    public Prober grpc(Target target, String service) {
+        return () -> dialler.dial(target, (channel, finding) -> new GrpcProbe(service, finding).ask(channel, target));
+    }
+
+    /**
+     * Probes until the check is closed: first at once, or within an interval when many checks start together.
+     *
+     * @param initial the status until enough probes in a row say otherwise
+     * @param listener gets <b>every</b> finding that is the status of the check, changed or not; a finding below its threshold is
+     *     not told. Called on the thread of all checks, so it never blocks.
+     */
+    public RunningCheck start(Prober prober, Schedule schedule, Health initial, Consumer<Finding> listener) {
+        return RunningCheck.start(timetable, prober, schedule, initial, listener);
+    }
+
+    /** Probes once. Fails only if there was no room to try. Cancel it to give up. */
+    public CompletableFuture<Finding> once(Prober prober, Duration timeout) {
+        return timetable.probe(prober, timeout);
+    }
+
+    /** Ends all checks and cancels their probes, without waiting for that. */
+    @Override
+    public void close() {
+        timetable.close();
+        lookups.close();
+        var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+}

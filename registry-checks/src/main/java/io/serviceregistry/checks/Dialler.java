@@ -1,0 +1,118 @@
+package io.serviceregistry.checks;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Makes the connection of a probe, to an address that the rule has judged, and closes it when the probe has ended. */
+final class Dialler {
+    /** What a probe does with its connection; called on the connection's thread. */
+    interface Talk {
+        void begin(Channel channel, CompletableFuture<Finding> finding);
+    }
+
+    private static final int MAX_ADDRESSES = 8; // of one name, tried in turn while they refuse
+
+    private final EventLoopGroup loops;
+    private final Lookups lookups;
+    private final AddressRule rule;
+
+    Dialler(EventLoopGroup loops, Lookups lookups, AddressRule rule) {
+        this.loops = loops;
+        this.lookups = lookups;
+        this.rule = rule;
+    }
+
+    CompletableFuture<Finding> dial(Target target, Talk talk) {
+        Attempt attempt = new Attempt(loops.next(), target, talk, new CompletableFuture<>());
+        var unused = lookups.addressesOf(target.host())
+                .thenAcceptAsync(addresses -> attempt.step(() -> connect(attempt, addresses)), attempt.loop());
+        return attempt.finding();
+    }
+
+    private void connect(Attempt attempt, List<InetAddress> addresses) {
+        Queue<InetSocketAddress> allowed = new ArrayDeque<>();
+        String whyNone = "unknown host " + attempt.target().host();
+        for (InetAddress address : addresses) {
+            InetSocketAddress socket =
+                    new InetSocketAddress(address, attempt.target().port());
+            Optional<String> refusal = rule.findRefusal(socket);
+            if (refusal.isPresent()) {
+                whyNone = refusal.get();
+            } else if (allowed.size() < MAX_ADDRESSES) {
+                allowed.add(socket);
+            }
+        }
+        attempt.connect(allowed, whyNone);
+    }
+
+    /** All on the connection's thread, so that a talk has begun before anything is read. */
+    private record Attempt(EventLoop loop, Target target, Talk talk, CompletableFuture<Finding> finding) {
+        @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for a close
+        void connect(Queue<InetSocketAddress> addresses, String whyNone) {
+            if (addresses.isEmpty()) {
+                finding.complete(Finding.critical(whyNone));
+                return;
+            }
+            Channel channel = open();
+            ChannelFuture connecting = new Bootstrap()
+                    .group(loop)
+                    .channelFactory((ChannelFactory<Channel>) () -> channel)
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0) // the probe has its own
+                    .handler(new ChannelInboundHandlerAdapter() {
+                        @Override
+                        public void channelActive(ChannelHandlerContext context) {
+                            step(() -> talk.begin(channel, finding));
+                        }
+
+                        @Override
+                        public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+                            finding.complete(Finding.critical(FailureText.of(failure)));
+                        }
+                    })
+                    .connect(addresses.remove());
+            finding.whenComplete((found, failure) -> channel.close());
+            connecting.addListener(done -> {
+                if (!done.isSuccess()) {
+                    step(() -> connect(
+                            addresses,
+                            "cannot connect to " + target.authority() + ": " + FailureText.of(done.cause())));
+                }
+            });
+        }
+
+        void step(Runnable step) {
+            try {
+                if (!finding.isDone()) {
+                    step.run();
+                }
+            } catch (RuntimeException e) {
+                finding.completeExceptionally(e);
+            }
+        }
+
+        private static Channel open() {
+            try {
+                return new NioSocketChannel();
+            } catch (ChannelException e) {
+                throw new RejectedExecutionException("this process has no socket left", e);
+            }
+        }
+    }
+}

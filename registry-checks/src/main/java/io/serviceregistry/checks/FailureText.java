@@ -1,0 +1,28 @@
+package io.serviceregistry.checks;
+
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.util.Objects;
+import javax.net.ssl.SSLException;
+
+/** Why a connection has failed, in words that never quote the other side, as the messages of Netty's decoders do. */
+final class FailureText {
+    static final String OTHER_PROTOCOL = "answers in another protocol";
+
+    private FailureText() {}
+
+    static String of(Throwable failure) {
+        String text = OTHER_PROTOCOL;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return "TLS: the certificate is not trusted, has expired, or is for another host";
+            } else if (cause instanceof SSLException) {
+                text = "TLS: the handshake has failed";
+            } else if (cause instanceof IOException) {
+                // The innermost has the words of the system alone.
+                text = Objects.requireNonNullElse(cause.getMessage(), "closed without an answer");
+            }
+        }
+        return text;
+    }
+}

@@ -1,0 +1,105 @@
+package io.serviceregistry.checks;
+
+import com.google.protobuf.Int32Value;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.StringValue;
+import io.grpc.Status;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.Http2DataFrame;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
+import io.netty.handler.codec.http2.Http2StreamFrame;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One call of {@code grpc.health.v1.Health/Check}, as a stream of HTTP/2 on the probe's connection. A channel of gRPC would dial by
+ * itself, and again after a failure.
+ *
+ * <p>Request and answer have one field, number 1: on the wire they are a {@link StringValue} and an {@link Int32Value}.
+ */
+final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
+    private static final List<String> SERVING_STATUS = List.of("UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN");
+    private static final int SERVING = 1;
+    private static final int PREFIX_BYTES = 5; // whether the message is compressed, and its length
+    private static final int MAX_ANSWER_BYTES = 1_024; // it has seven
+
+    private final String service;
+    private final CompletableFuture<Finding> finding;
+    private final ByteBuffer answer = ByteBuffer.allocate(MAX_ANSWER_BYTES);
+
+    GrpcProbe(String service, CompletableFuture<Finding> finding) {
+        this.service = service;
+        this.finding = finding;
+    }
+
+    void ask(Channel channel, Target target) {
+        ProbeTls.addTo(channel, target, "h2");
+        channel.pipeline()
+                .addLast(
+                        Http2FrameCodecBuilder.forClient()
+                                .initialSettings(Http2Settings.defaultSettings().pushEnabled(false))
+                                .gracefulShutdownTimeoutMillis(0)
+                                .build(),
+                        new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()),
+                        new BrokenOff(finding));
+        var opening = new Http2StreamChannelBootstrap(channel).open();
+        opening.addListener(done -> {
+            if (done.isSuccess()) {
+                send(opening.getNow(), target);
+            }
+        });
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes the stream
+    private void send(Channel stream, Target target) {
+        byte[] request = StringValue.of(service).toByteArray();
+        stream.pipeline().addLast(this, new BrokenOff(finding));
+        stream.write(new DefaultHttp2HeadersFrame(new DefaultHttp2Headers()
+                .method("POST")
+                .scheme(target.tls() ? "https" : "http")
+                .authority(target.authority())
+                .path("/grpc.health.v1.Health/Check")
+                .set("content-type", "application/grpc")
+                .set("te", "trailers")
+                .set("user-agent", HttpProbe.USER_AGENT)));
+        stream.writeAndFlush(new DefaultHttp2DataFrame(
+                stream.alloc()
+                        .buffer()
+                        .writeBoolean(false)
+                        .writeInt(request.length)
+                        .writeBytes(request),
+                true));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, Http2StreamFrame frame)
+            throws InvalidProtocolBufferException {
+        if (frame instanceof Http2DataFrame data) {
+            answer.put(data.content().nioBuffer()); // too much throws, and is another protocol
+        } else if (frame instanceof Http2HeadersFrame trailers && trailers.isEndStream()) {
+            finding.complete(verdict(trailers.headers()));
+        }
+    }
+
+    private Finding verdict(Http2Headers trailers) throws InvalidProtocolBufferException {
+        Status status = Status.fromCodeValue(trailers.getInt("grpc-status", Status.Code.UNKNOWN.value()));
+        if (!status.isOk()) {
+            return Finding.critical("gRPC " + status.getCode());
+        }
+        int serving = Int32Value.parseFrom(answer.flip().position(PREFIX_BYTES)).getValue();
+        String output = "gRPC " + SERVING_STATUS.get(serving >= 0 && serving < SERVING_STATUS.size() ? serving : 0);
+        return serving == SERVING ? Finding.passing(output) : Finding.critical(output);
+    }
+}

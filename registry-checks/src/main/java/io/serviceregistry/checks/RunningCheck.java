@@ -1,0 +1,94 @@
+package io.serviceregistry.checks;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A check that probes again and again. But for {@link #close}, it is confined to the thread of its timetable. */
+public final class RunningCheck implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningCheck.class);
+
+    private final Timetable timetable;
+    private final Prober prober;
+    private final Schedule schedule;
+    private final Consumer<Finding> listener;
+
+    private boolean critical;
+    /** Findings in a row that speak against {@link #critical}. */
+    private int dissent;
+
+    private boolean first = true;
+    /** The wait for the next probe, or the probe. */
+    private @Nullable Future<?> pending;
+
+    private volatile boolean closed;
+
+    private RunningCheck(
+            Timetable timetable, Prober prober, Schedule schedule, Health initial, Consumer<Finding> listener) {
+        this.timetable = timetable;
+        this.prober = prober;
+        this.schedule = schedule;
+        this.listener = listener;
+        this.critical = initial == Health.CRITICAL;
+    }
+
+    static RunningCheck start(
+            Timetable timetable, Prober prober, Schedule schedule, Health initial, Consumer<Finding> listener) {
+        RunningCheck check = new RunningCheck(timetable, prober, schedule, initial, listener);
+        timetable.execute(() -> check.probeAt(timetable.firstTurnNanos(schedule.interval())));
+        return check;
+    }
+
+    /** Ends the check and cancels its probe. A finding that is being told at this moment is the last. */
+    @Override
+    public void close() {
+        closed = true;
+        timetable.execute(() -> {
+            if (pending != null) {
+                pending.cancel(false);
+            }
+        });
+    }
+
+    private void probeAt(long nanos) {
+        pending = timetable.at(nanos, this::probe);
+    }
+
+    private void probe() {
+        long nextNanos = timetable.nextTurnNanos(schedule.interval(), first);
+        first = false;
+        CompletableFuture<Finding> probe = timetable.probe(prober, schedule.timeout());
+        pending = probe;
+        var unused = probe.whenComplete((finding, failure) -> {
+            if (closed || probe.isCancelled()) {
+                return;
+            }
+            probeAt(nextNanos);
+            if (finding != null && holds(finding)) {
+                tell(finding);
+            }
+        });
+    }
+
+    /** Counts a finding; true when it is the status of the check. */
+    private boolean holds(Finding finding) {
+        boolean failed = finding.health() == Health.CRITICAL;
+        if (failed != critical && ++dissent < (failed ? schedule.failures() : schedule.successes())) {
+            return false;
+        }
+        critical = failed;
+        dissent = 0;
+        return true;
+    }
+
+    private void tell(Finding finding) {
+        try {
+            listener.accept(finding);
+        } catch (RuntimeException e) {
+            LOG.warn("The listener of a check has failed; the check goes on", e);
+        }
+    }
+}

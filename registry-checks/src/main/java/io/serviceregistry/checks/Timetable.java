@@ -1,0 +1,177 @@
+package io.serviceregistry.checks;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * When probes begin and end: spread over their interval, not too many at once, none beyond its time-out.
+ *
+ * <p>Confined to one thread, which also completes all findings. Only {@link #execute}, {@link #probe} and {@link #close} are for
+ * other threads.
+ */
+final class Timetable implements Executor {
+    /** Each holds a socket. Further probes wait, one for each check, and their time-out begins when they do. */
+    static final int MAX_UNDER_WAY = 2_048;
+
+    private static final long START_GAP_NANOS = Duration.ofMillis(5).toNanos();
+    /** A timer that is so late tells of a pause or an overload of this process. */
+    private static final long LATE_NANOS = Duration.ofMillis(250).toNanos();
+
+    private static final double JITTER = 0.04;
+
+    private final ScheduledExecutorService thread;
+    private final LongSupplier nanos;
+    private final RandomGenerator random;
+    private final Set<Turn> waiting = new LinkedHashSet<>();
+    private final Set<Turn> underWay = new HashSet<>();
+    private long nextStartNanos;
+    private boolean closed;
+
+    Timetable(ScheduledExecutorService thread, LongSupplier nanos, RandomGenerator random) {
+        this.thread = thread;
+        this.nanos = nanos;
+        this.random = random;
+        this.nextStartNanos = nanos.getAsLong();
+    }
+
+    /** One new check probes at once; many do so one after the other, all within their interval. */
+    long firstTurnNanos(Duration interval) {
+        long now = nanos.getAsLong();
+        long wait = Math.max(0, nextStartNanos - now);
+        if (wait >= interval.toNanos()) {
+            return now + random.nextLong(interval.toNanos());
+        }
+        nextStartNanos = now + wait + START_GAP_NANOS;
+        return now + wait;
+    }
+
+    /** Never later than the interval. After its first probe a check takes any place in it, so that all spread evenly. */
+    long nextTurnNanos(Duration interval, boolean anyPlace) {
+        return nanos.getAsLong() + (long) (interval.toNanos() * (1 - random.nextDouble(anyPlace ? 1 : JITTER)));
+    }
+
+    Future<?> at(long dueNanos, Runnable task) {
+        return thread.schedule(task, dueNanos - nanos.getAsLong(), TimeUnit.NANOSECONDS);
+    }
+
+    CompletableFuture<Finding> probe(Prober prober, Duration timeout) {
+        Turn turn = new Turn(prober, timeout);
+        try {
+            thread.execute(turn::queue);
+        } catch (RejectedExecutionException e) {
+            turn.finding.cancel(false);
+        }
+        return turn.finding;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        try {
+            thread.execute(task);
+        } catch (RejectedExecutionException ignored) {
+            // The engine is closed, and all its probes are cancelled.
+        }
+    }
+
+    void close() {
+        execute(() -> {
+            closed = true;
+            List.copyOf(waiting).forEach(Turn::end);
+            List.copyOf(underWay).forEach(Turn::end);
+        });
+    }
+
+    private void beginNext() {
+        if (!closed && underWay.size() < MAX_UNDER_WAY && !waiting.isEmpty()) {
+            waiting.iterator().next().begin();
+        }
+    }
+
+    /** One probe: waits, is under way, ends. */
+    private final class Turn {
+        private final CompletableFuture<Finding> finding = new CompletableFuture<>();
+        private final List<Future<?>> held = new ArrayList<>();
+        private final Prober prober;
+        private final Duration timeout;
+
+        Turn(Prober prober, Duration timeout) {
+            this.prober = prober;
+            this.timeout = timeout;
+        }
+
+        void queue() {
+            if (closed) {
+                end();
+                return;
+            }
+            waiting.add(this);
+            var unused = finding.whenCompleteAsync((found, failure) -> end(), Timetable.this);
+            beginNext();
+        }
+
+        void begin() {
+            waiting.remove(this);
+            underWay.add(this);
+            try {
+                CompletableFuture<Finding> probe = prober.probe();
+                held.add(probe);
+                awaitTimeout(true);
+                var unused = probe.whenCompleteAsync(
+                        (found, failure) -> {
+                            if (failure == null) {
+                                finding.complete(found);
+                            } else {
+                                fail(failure);
+                            }
+                        },
+                        Timetable.this);
+            } catch (RuntimeException e) {
+                fail(e);
+            }
+        }
+
+        /** Time in which the checker stood still is not the fault of the service, which gets its time once more. */
+        private void awaitTimeout(boolean forgiving) {
+            long dueNanos = nanos.getAsLong() + timeout.toNanos();
+            held.add(at(dueNanos, () -> {
+                if (forgiving && nanos.getAsLong() - dueNanos > LATE_NANOS) {
+                    awaitTimeout(false);
+                } else {
+                    finding.complete(Finding.critical("no answer within " + timeout.toMillis() + " ms"));
+                }
+            }));
+        }
+
+        private void fail(Throwable failure) {
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            if (cause instanceof RejectedExecutionException) {
+                finding.completeExceptionally(cause);
+            } else {
+                finding.complete(Finding.critical(Objects.requireNonNullElse(cause.getMessage(), cause.toString())));
+            }
+        }
+
+        void end() {
+            finding.cancel(false);
+            held.forEach(future -> future.cancel(false));
+            waiting.remove(this);
+            underWay.remove(this);
+            beginNext();
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package io.serviceregistry.checks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Server;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.pkitesting.CertificateBuilder;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The probes, against servers of the test's own. */
+class CheckEngineTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final InetAddress HERE = InetAddress.getLoopbackAddress();
+    private static final String OK = "HTTP/1.1 200 OK\r\n\r\n";
+
+    private final CheckEngine engine = new CheckEngine("checks", AddressRule.ANY);
+    private final List<String> request = new ArrayList<>();
+    private ServerSocket server;
+
+    @BeforeEach
+    void listen() throws IOException {
+        server = new ServerSocket(0, 8, HERE);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        engine.close();
+        server.close();
+    }
+
+    @Test
+    void tcpPassesOnlyWhereSomebodyListens() throws IOException {
+        assertThat(find(engine.tcp(target()))).isEqualTo(Finding.passing("connected"));
+        try (Socket deaf = new Socket(HERE, server.getLocalPort())) {
+            Finding finding = find(engine.tcp(new Target(HERE.getHostAddress(), deaf.getLocalPort(), false, false)));
+            assertThat(finding.health()).isEqualTo(Health.CRITICAL);
+            assertThat(finding.output()).startsWith("cannot connect to ");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200,PASSING", "204,PASSING", "302,CRITICAL", "429,WARNING", "503,CRITICAL"})
+    void theStatusDecidesAndNoRedirectIsFollowed(int status, Health health) throws IOException {
+        String answer = "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 " + status + " X\r\nLocation: /other\r\n\r\n";
+        assertThat(answered(HttpQuestion.get(""), answer)).isEqualTo(new Finding(health, "HTTP " + status));
+    }
+
+    @Test
+    void methodPathHeadersAndStatusesAreAsAsked() throws IOException {
+        var question = new HttpQuestion("post", "a b\r\n?c=ä", Map.of("host", "shop"), List.of(401), "");
+        assertThat(answered(question, "HTTP/1.0 401 X\r\n\r\n")).isEqualTo(Finding.passing("HTTP 401"));
+        assertThat(request)
+                .startsWith("POST /a%20b%0D%0A?c=%C3%A4 HTTP/1.1")
+                .contains("host: shop", "Content-Length: 0");
+        assertThat(answered(question, OK)).isEqualTo(Finding.critical("HTTP 200"));
+    }
+
+    @Test
+    void textIsFoundAcrossChunksAndOnlyInTheFirstMegabyte() throws IOException {
+        var question = new HttpQuestion("", "", Map.of(), List.of(), "grün");
+        assertThat(answered(
+                        question,
+                        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\ngr\r\n3\r\nün\r\n0\r\n\r\n"))
+                .isEqualTo(Finding.passing("HTTP 200"));
+        assertThat(answered(question, OK + "x".repeat(2 * HttpProbe.MAX_BODY_BYTES) + "grün"))
+                .isEqualTo(Finding.critical("HTTP 200 without the expected text"));
+    }
+
+    @Test
+    void whatIsNoWholeAnswerIsCriticalAndNotQuoted() throws IOException {
+        assertThat(answered(HttpQuestion.get(""), "220 secret mail ready\r\n"))
+                .isEqualTo(Finding.critical("answers in another protocol"));
+        assertThat(answered(HttpQuestion.get(""), "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf"))
+                .isEqualTo(Finding.critical("closed without an answer"));
+    }
+
+    @Test
+    void aProbeThatIsGivenUpClosesItsConnection() throws IOException {
+        for (Prober prober : List.of(engine.http(target(), HttpQuestion.get("")), engine.grpc(target(), ""))) {
+            CompletableFuture<Finding> finding = engine.once(prober, PATIENCE.multipliedBy(2));
+            try (Socket connection = accept()) {
+                assertThat(connection.getInputStream().read()).isPositive();
+                finding.cancel(false);
+                assertThat(connection.getInputStream().readAllBytes()).isNotEmpty();
+            }
+        }
+    }
+
+    @Test
+    void theRuleJudgesTheAddressOfAName() {
+        AddressRule rule =
+                address -> Optional.of("loopback: " + address.getAddress().isLoopbackAddress());
+        try (CheckEngine strict = new CheckEngine("strict", rule)) {
+            assertThat(find(strict.tcp(new Target("localhost", server.getLocalPort(), false, false))))
+                    .isEqualTo(Finding.critical("loopback: true"));
+        }
+    }
+
+    @Test
+    void httpsTakesAnUnknownCertificateOnlyIfToldTo() throws Exception {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(selfSigned().getKeyManagers(), null, null);
+        server.close();
+        server = tls.getServerSocketFactory().createServerSocket(0, 8, HERE);
+        assertThat(answered(target(server.getLocalPort(), true, true), HttpQuestion.get(""), OK))
+                .isEqualTo(Finding.passing("HTTP 200"));
+        assertThat(answered(target(server.getLocalPort(), true, false), HttpQuestion.get(""), OK)
+                        .output())
+                .startsWith("TLS: the certificate is not trusted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void grpcPassesWhileTheServiceIsServing(boolean tls) throws Exception {
+        HealthStatusManager health = new HealthStatusManager();
+        health.setStatus("payments", ServingStatus.NOT_SERVING);
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(HERE, 0));
+        if (tls) {
+            builder.sslContext(GrpcSslContexts.configure(SslContextBuilder.forServer(selfSigned()))
+                    .build());
+        }
+        Server grpc = builder.addService(health.getHealthService()).build().start();
+        try {
+            Target target = target(grpc.getPort(), tls, true);
+            assertThat(find(engine.grpc(target, ""))).isEqualTo(Finding.passing("gRPC SERVING"));
+            assertThat(find(engine.grpc(target, "payments"))).isEqualTo(Finding.critical("gRPC NOT_SERVING"));
+            assertThat(find(engine.grpc(target, "orders"))).isEqualTo(Finding.critical("gRPC NOT_FOUND"));
+            if (tls) {
+                assertThat(find(engine.grpc(target(grpc.getPort(), true, false), ""))
+                                .output())
+                        .startsWith("TLS: the certificate");
+            }
+        } finally {
+            grpc.shutdownNow();
+        }
+    }
+
+    private static KeyManagerFactory selfSigned() throws Exception {
+        return new CertificateBuilder()
+                .subject("CN=other")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned()
+                .toKeyManagerFactory();
+    }
+
+    private Target target() {
+        return target(server.getLocalPort(), false, false);
+    }
+
+    private static Target target(int port, boolean tls, boolean skipVerify) {
+        return new Target(HERE.getHostAddress(), port, tls, skipVerify);
+    }
+
+    private Finding find(Prober prober) {
+        return engine.once(prober, PATIENCE).join();
+    }
+
+    private Finding answered(HttpQuestion question, String answer) throws IOException {
+        return answered(target(), question, answer);
+    }
+
+    private Finding answered(Target target, HttpQuestion question, String answer) throws IOException {
+        CompletableFuture<Finding> finding = engine.once(engine.http(target, question), PATIENCE);
+        try (Socket connection = accept()) {
+            new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8))
+                    .lines()
+                    .takeWhile(line -> !line.isEmpty())
+                    .forEach(request::add);
+            connection.getOutputStream().write(answer.getBytes(UTF_8));
+        } catch (SocketException | SSLException | UncheckedIOException ignored) {
+            // The probe has hung up, and its finding says why.
+        }
+        return finding.join();
+    }
+
+    private Socket accept() throws IOException {
+        server.setSoTimeout((int) PATIENCE.toMillis());
+        Socket connection = server.accept();
+        connection.setSoTimeout((int) PATIENCE.toMillis());
+        return connection;
+    }
+}

@@ -1,0 +1,137 @@
+package io.serviceregistry.checks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Schedule, thresholds and time-outs, on a thread and a clock that the test moves. */
+class RunningCheckTest {
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Finding GOOD = Finding.passing("good");
+    private static final Finding BAD = Finding.critical("bad");
+
+    private long nowNanos;
+    private final EmbeddedChannel thread = new EmbeddedChannel();
+    private final Timetable timetable = new Timetable(thread.eventLoop(), () -> nowNanos, new SplittableRandom(1));
+    private final List<Finding> told = new ArrayList<>();
+    private final List<CompletableFuture<Finding>> hanging = new ArrayList<>();
+
+    @BeforeEach
+    void stopTheClock() {
+        thread.freezeTime();
+    }
+
+    @Test
+    void onlyFailuresInARowMakeACheckCritical() {
+        start(finding(BAD, BAD, GOOD, BAD, BAD, BAD, BAD), Health.PASSING);
+        pass(INTERVAL.multipliedBy(10));
+        assertThat(told).containsExactly(GOOD, BAD, BAD);
+    }
+
+    @Test
+    void onlySuccessesInARowMakeACriticalCheckPass() {
+        start(finding(GOOD, BAD, Finding.warning("busy"), GOOD), Health.CRITICAL);
+        pass(INTERVAL.multipliedBy(10));
+        assertThat(told).containsExactly(BAD, GOOD);
+    }
+
+    @Test
+    void aProbeThatHangsIsCancelledAndCritical() {
+        start(this::hang, Health.CRITICAL);
+        pass(TIMEOUT);
+        assertThat(told).containsExactly(Finding.critical("no answer within 2000 ms"));
+        assertThat(hanging.get(0)).isCancelled();
+    }
+
+    @Test
+    void aPauseOfTheCheckerIsNoTimeOut() {
+        start(this::hang, Health.CRITICAL);
+        jump(INTERVAL);
+        assertThat(told).isEmpty();
+        pass(TIMEOUT);
+        assertThat(told).hasSize(1);
+    }
+
+    @Test
+    void aClosedCheckCancelsItsProbeAndSaysNoMore() {
+        start(this::hang, Health.CRITICAL).close();
+        pass(INTERVAL.multipliedBy(3));
+        assertThat(hanging).hasSize(1).allMatch(CompletableFuture::isCancelled);
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void probesBeyondTheLimitWaitAndThenHaveAllTheirTime() {
+        var findings = IntStream.rangeClosed(0, Timetable.MAX_UNDER_WAY)
+                .mapToObj(i -> timetable.probe(this::hang, TIMEOUT))
+                .toList();
+        jump(Duration.ZERO);
+        assertThat(hanging).hasSize(Timetable.MAX_UNDER_WAY);
+        pass(TIMEOUT.plusSeconds(1));
+        assertThat(hanging).hasSameSizeAs(findings);
+        assertThat(findings.get(Timetable.MAX_UNDER_WAY)).isNotDone();
+
+        timetable.close();
+        jump(Duration.ZERO);
+        assertThat(hanging).allMatch(CompletableFuture::isCancelled);
+    }
+
+    @Test
+    void checksThatStartTogetherSpreadOverTheirInterval() {
+        for (int i = 0; i < 1_000; i++) {
+            start(() -> CompletableFuture.completedFuture(GOOD), Health.PASSING);
+        }
+        pass(INTERVAL);
+        for (int second = 0; second < 20; second++) {
+            told.clear();
+            pass(Duration.ofSeconds(1));
+            assertThat(told).hasSizeBetween(65, 135);
+        }
+    }
+
+    private RunningCheck start(Prober prober, Health initial) {
+        RunningCheck check =
+                RunningCheck.start(timetable, prober, new Schedule(INTERVAL, TIMEOUT, 2, 3), initial, told::add);
+        jump(Duration.ZERO);
+        return check;
+    }
+
+    /** Finds these, and has no room to try after them. */
+    private static Prober finding(Finding... findings) {
+        Iterator<Finding> next = List.of(findings).iterator();
+        return () -> next.hasNext()
+                ? CompletableFuture.completedFuture(next.next())
+                : CompletableFuture.failedFuture(new RejectedExecutionException());
+    }
+
+    private CompletableFuture<Finding> hang() {
+        CompletableFuture<Finding> probe = new CompletableFuture<>();
+        hanging.add(probe);
+        return probe;
+    }
+
+    private void pass(Duration time) {
+        for (long millis = 0; millis < time.toMillis(); millis += 50) {
+            jump(Duration.ofMillis(50));
+        }
+    }
+
+    private void jump(Duration time) {
+        nowNanos += time.toNanos();
+        thread.advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
+        thread.runPendingTasks();
+        thread.runPendingTasks(); // what the timers have left to do
+    }
+}
