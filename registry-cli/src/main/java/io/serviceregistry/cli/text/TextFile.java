@@ -1,0 +1,43 @@
+package io.serviceregistry.cli.text;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads text as a node reads its configuration: UTF-8, or UTF-16 with the mark that editors on Windows put before it. */
+public final class TextFile {
+    private static final int MAX_BYTES = 3 << 20; // the parser of YAML takes no more
+
+    private TextFile() {}
+
+    /**
+     * The text, without a mark.
+     *
+     * @throws IOException also when it is too large, or in another encoding, with the line that shows it
+     */
+    public static String read(Path file) throws IOException {
+        ByteBuffer bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = ByteBuffer.wrap(in.readNBytes(MAX_BYTES + 1));
+        }
+        if (bytes.limit() > MAX_BYTES) {
+            throw new IOException("too large (expected: at most " + (MAX_BYTES >> 20) + " MiB)");
+        }
+        int mark = bytes.limit() < 2 ? 0 : bytes.getChar(0);
+        Charset charset = mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        CharBuffer decoded = CharBuffer.allocate(bytes.limit());
+        boolean broken = charset.newDecoder().decode(bytes, decoded, true).isError();
+        String text = decoded.flip().toString();
+        int wrongAt = broken ? text.length() : text.indexOf('\0'); // UTF-16 without its mark is full of these
+        if (wrongAt >= 0) {
+            int line = text.substring(0, wrongAt).split("\\R", -1).length;
+            throw new IOException("line " + line + " is not " + charset + " (expected: a file saved as UTF-8)");
+        }
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+}

@@ -1,0 +1,5 @@
+/** Files that people edit. */
+@NullMarked
+package io.serviceregistry.cli.text;
+
+import org.jspecify.annotations.NullMarked;
