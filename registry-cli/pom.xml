@@ -24,6 +24,19 @@
       <groupId>io.serviceregistry</groupId>
       <artifactId>registry-client</artifactId>
     </dependency>
+    <!-- For the agent: checks, its API and Docker, its files. The node has the same three. -->
+    <dependency>
+      <groupId>io.serviceregistry</groupId>
+      <artifactId>registry-checks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>

@@ -56,7 +56,8 @@ public final class InstanceJson {
         return endpoints;
     }
 
-    private static ArrayNode checks(InstanceSpec spec) {
+    /** Its checks alone. */
+    public static ArrayNode checks(InstanceSpec spec) {
         ArrayNode checks = JsonNodeFactory.instance.arrayNode();
         for (Check check : spec.checks()) {
             ObjectNode json = checks.addObject()
