@@ -1,0 +1,7 @@
+# A web server on this machine. reference.yaml has all keys.
+services:
+  - service: web
+    endpoint: http://127.0.0.1:8080
+    checks:
+      - http: /
+        interval: 5s

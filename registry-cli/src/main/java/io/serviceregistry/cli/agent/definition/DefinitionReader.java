@@ -1,0 +1,168 @@
+package io.serviceregistry.cli.agent.definition;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.util.NetUtil;
+import io.serviceregistry.client.Endpoint;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.ReportedStatus;
+import io.serviceregistry.client.grpc.EndpointUri;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Reads definitions. It knows the registry's limits, so that a mistake is found with its line, and without a registry. */
+public final class DefinitionReader {
+    /** Of a namespace, a service and an id. */
+    public static final int MAX_NAME = 255;
+    /** Of one agent: as many as the client renews with one request. */
+    public static final int MAX_INSTANCES = 10_000;
+
+    static final int MAX_SHORT_NAME = 64;
+    private static final int MAX_URI = 2_048;
+    private static final int MAX_ENDPOINTS = 16;
+    private static final int MAX_CHECKS = 16;
+    private static final int MAX_LABELS = 64; // tags, and pairs of metadata
+    private static final int MAX_LABEL = 128;
+    private static final int MAX_METADATA_BYTES = 8_192;
+    private static final int MAX_WEIGHT = 1_000_000;
+    private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]{1,64})=(.+)");
+
+    private DefinitionReader() {}
+
+    /** All of a file. The only way to a check that runs a command. */
+    static List<Definition> ofFile(Path file, String text) {
+        Section root = new Section(Document.ofFile(file, text));
+        List<Value> services = root.required("services").list(MAX_INSTANCES);
+        root.refuseOtherKeys();
+        Map<InstanceKey, Definition> all = new LinkedHashMap<>();
+        for (Value service : services) {
+            Definition definition = read(service, null, file.toAbsolutePath().getParent());
+            Definition first = all.putIfAbsent(definition.key(), definition);
+            if (first != null) {
+                throw twice(first, definition);
+            }
+        }
+        return List.copyOf(all.values());
+    }
+
+    /**
+     * One entry that stands in no file, and so has no commands.
+     *
+     * @param key null when the entry names its instance itself
+     */
+    public static Definition ofEntry(Value entry, @Nullable InstanceKey key) {
+        return read(entry, key, null);
+    }
+
+    /** A key by the registry's rules. */
+    public static InstanceKey key(Value namespace, Value service, Value id) {
+        return new InstanceKey(namespace.name(MAX_NAME), service.name(MAX_NAME), id.visible(MAX_NAME));
+    }
+
+    /** The mistake of the second definition of one instance. */
+    public static DefinitionException twice(Definition first, Definition second) {
+        return new DefinitionException(
+                second.place(),
+                second.key() + " is already defined by " + first.place() + " (expected: an id of its own)");
+    }
+
+    private static Definition read(Value entry, @Nullable InstanceKey key, @Nullable Path folder) {
+        Section section = new Section(entry);
+        List<Endpoint> endpoints = endpoints(section.list("endpoint", MAX_ENDPOINTS));
+        InstanceSpec spec = new InstanceSpec(
+                key == null ? keyOf(section, endpoints, entry.place()) : key,
+                endpoints,
+                section.find("metadata").map(DefinitionReader::metadata).orElse(Map.of()),
+                section.list("tag", MAX_LABELS).stream()
+                        .map(tag -> tag.visible(MAX_LABEL))
+                        .collect(Collectors.toCollection(LinkedHashSet::new)),
+                section.find("zone").map(zone -> zone.name(MAX_SHORT_NAME)).orElse(""),
+                section.find("weight")
+                        .map(weight -> weight.number(1, MAX_WEIGHT))
+                        .orElse(InstanceSpec.DEFAULT_WEIGHT),
+                ReportedStatus.UP,
+                List.of(),
+                lease(section));
+        List<Value> checks = section.list("check", MAX_CHECKS);
+        section.refuseOtherKeys();
+        return new Definition(
+                spec, checks.stream().map(new CheckReader(spec, folder)::read).toList(), entry.place());
+    }
+
+    private static InstanceKey keyOf(Section section, List<Endpoint> endpoints, String place) {
+        Optional<Value> address = endpoints.stream()
+                .findFirst()
+                .flatMap(first -> EndpointUri.read(first.uri()))
+                .map(uri -> Value.of(place, "id", NetUtil.toSocketAddressString(uri.host(), uri.port())));
+        return key(
+                section.find("namespace").orElse(Value.of(place, "namespace", InstanceKey.DEFAULT_NAMESPACE)),
+                section.required("service"),
+                section.find("id").or(() -> address).orElseGet(() -> section.required("id")));
+    }
+
+    private static List<Endpoint> endpoints(List<Value> values) {
+        List<Endpoint> endpoints = new ArrayList<>();
+        Set<String> names = new HashSet<>();
+        for (Value value : values) {
+            String text = value.visible(MAX_URI);
+            Matcher named = NAMED.matcher(text);
+            Endpoint endpoint = named.matches() ? new Endpoint(named.group(1), named.group(2)) : Endpoint.of(text);
+            if (!isUri(endpoint.uri())) {
+                throw value.wrong("a URI with scheme, host and port, such as http://10.0.0.7:8080");
+            }
+            if (!endpoint.name().isEmpty() && !names.add(endpoint.name())) {
+                throw value.wrong("a name of its own");
+            }
+            endpoints.add(endpoint);
+        }
+        return endpoints;
+    }
+
+    private static boolean isUri(String text) {
+        try {
+            return new URI(text).isAbsolute() && EndpointUri.read(text).isPresent();
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
+    private static Map<String, String> metadata(Value pairs) {
+        Map<String, String> metadata = new LinkedHashMap<>();
+        int bytes = 0;
+        for (Value pair : pairs.pairs(MAX_LABELS)) {
+            metadata.put(Value.of(pair.place(), pairs.key(), pair.key()).visible(MAX_LABEL), pair.text());
+            bytes += pair.key().length() + pair.text().getBytes(UTF_8).length;
+            if (bytes > MAX_METADATA_BYTES) {
+                throw pair.wrong("metadata of at most " + MAX_METADATA_BYTES + " bytes in all");
+            }
+        }
+        return metadata;
+    }
+
+    private static LeasePolicy lease(Section section) {
+        LeasePolicy lease = section.find("ttl")
+                .map(ttl -> LeasePolicy.ofTtl(ttl.duration(Duration.ofSeconds(1), Duration.ofDays(1))))
+                .orElse(LeasePolicy.DEFAULT);
+        return section.find("remove-after")
+                .map(after -> after.word().equals("never")
+                        ? lease.withoutRemoval()
+                        : lease.withRemoveAfter(after.duration(Duration.ZERO, Duration.ofDays(7))))
+                .orElse(lease);
+    }
+}

@@ -1,0 +1,102 @@
+package io.serviceregistry.cli.agent.definition;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntFunction;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+
+/** Reads YAML or JSON into {@link Value}s. Token by token, since a tree of Jackson forgets lines and makes 1.1 of 1.10. */
+public final class Document {
+    private static final int MAX_DEPTH = 16; // the format has six levels
+    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory YAML = new YAMLFactory();
+
+    private final JsonParser parser;
+    private final IntFunction<String> placeOfLine;
+
+    private Document(JsonParser parser, IntFunction<String> placeOfLine) {
+        this.parser = parser;
+        this.placeOfLine = placeOfLine;
+    }
+
+    /** JSON that stands in no file. */
+    public static Value json(String place, String text) {
+        return read(JSON, text, line -> place);
+    }
+
+    /** YAML would do for JSON too, but for its tabs. */
+    static Value ofFile(Path file, String text) {
+        boolean json = file.toString().toLowerCase(Locale.ROOT).endsWith(".json");
+        return read(json ? JSON : YAML, text, line -> file + ":" + line);
+    }
+
+    private static Value read(JsonFactory format, String text, IntFunction<String> placeOfLine) {
+        try (JsonParser parser = format.createParser(text)) {
+            return new Document(parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION), placeOfLine).root();
+        } catch (JsonProcessingException e) {
+            // Jackson's place is that of the last good token, and its message quotes lines, which may hold secrets.
+            if (e.getCause() instanceof MarkedYAMLException yaml) {
+                throw new DefinitionException(
+                        placeOfLine.apply(yaml.getProblemMark().getLine() + 1), yaml.getProblem());
+            }
+            int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
+            throw new DefinitionException(placeOfLine.apply(line), e.getOriginalMessage());
+        } catch (IOException e) {
+            throw new DefinitionException(placeOfLine.apply(1), e.toString());
+        }
+    }
+
+    private Value root() throws IOException {
+        if (parser.nextToken() == null) {
+            throw new DefinitionException(placeOfLine.apply(1), "is empty (expected: keys and values)");
+        }
+        Value root = value(place(), "document", 0);
+        while (parser.nextToken() != null) {
+            if (!parser.hasToken(JsonToken.VALUE_NULL)) { // null: nothing but a line ---
+                throw new DefinitionException(place(), "a second document (expected: one)");
+            }
+        }
+        return root;
+    }
+
+    private Value value(String place, String name, int depth) throws IOException {
+        if (depth > MAX_DEPTH) {
+            throw new DefinitionException(place, "nested too deeply (expected: at most " + MAX_DEPTH + " levels)");
+        }
+        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) { // the parser would give its name for a value
+            throw new DefinitionException(
+                    place, "*" + parser.getText() + " is a reference (expected: the value itself)");
+        }
+        List<Value> parts = new ArrayList<>();
+        if (parser.hasToken(JsonToken.START_OBJECT)) {
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String placeOfKey = place();
+                String key = parser.currentName();
+                parser.nextToken();
+                parts.add(value(placeOfKey, key, depth + 1));
+            }
+            return new Value(place, name, Value.Shape.PAIRS, "", parts);
+        }
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                parts.add(value(place(), name, depth + 1));
+            }
+            return new Value(place, name, Value.Shape.LIST, "", parts);
+        }
+        return new Value(
+                place, name, Value.Shape.TEXT, parser.hasToken(JsonToken.VALUE_NULL) ? "" : parser.getText(), parts);
+    }
+
+    private String place() {
+        return placeOfLine.apply(parser.currentTokenLocation().getLineNr());
+    }
+}

@@ -1,0 +1,144 @@
+package io.serviceregistry.cli.agent.definition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DefinitionFilesTest {
+    private static final String WEB = "services:\n- service: web\n  endpoint: http://web_1\n";
+
+    private final Path folder;
+
+    DefinitionFilesTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @Test
+    void theExamplesAreValidAndShowEveryKindOfCheck() {
+        Definitions examples = new DefinitionFiles(Path.of("../cluster-config/agent")).definitions();
+
+        assertThat(examples.mistakes()).isEmpty();
+        assertThat(examples.instances().values().stream()
+                        .flatMap(each -> each.checks().stream())
+                        .map(check -> check.question().getClass())
+                        .distinct()
+                        .count())
+                .isEqualTo(Question.class.getPermittedSubclasses().length);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        wieght: 3 | unknown key 'wieght'
+        weight: 0 | from 1 to 1000000
+        ttl: 15 | without its unit
+        ttl: 2d | 1s to 1d
+        id: a b | visible ASCII
+        zone: a: b | mapping values are not allowed
+        zone: *other | is a reference
+        service: again | Duplicate field
+        endpoints: [] | either endpoint or endpoints
+        check: {tcp: '', http: /} | exactly one of
+        check: {tcp: db} | host and port
+        check: {tcp: '', method: GET} | unknown key 'method'
+        check: {http: /, endpoint: admin} | an endpoint that the instance has
+        check: {http: 'http://ana:secret@web/'} | 'http://...@web/'
+        check: {command: []} | a program
+        check: {alias: {service: web}} | waits for itself
+        checks: [{ttl: 1s}, {ttl: 1s, name: ttl}] | no other check
+        """)
+    void aMistakeHasItsFileLineAndRule(String line, String rule) throws IOException {
+        Path file = write("web.yaml", WEB + "  " + line);
+
+        assertThat(new DefinitionFiles(file).definitions().mistakes())
+                .singleElement()
+                .asString()
+                .startsWith(file + ":4: ")
+                .contains(rule);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void valuesStayAsWrittenInWhateverEditor(String charset) throws IOException {
+        String text =
+                "\uFEFF" + WEB + "  Remove_After: Never\n  metadata: {Version: 1.10, land: no, by: Müller}\n---\n";
+        Files.writeString(folder.resolve("WEB.YML"), text.replace("\n", "\r\n"), Charset.forName(charset));
+
+        assertThat(new DefinitionFiles(folder).definitions().instances().values())
+                .extracting(Definition::spec)
+                .containsExactly(InstanceSpec.of("web", "web_1:80", "http://web_1")
+                        .withMetadata(Map.of("Version", "1.10", "land", "no", "by", "Müller"))
+                        .withLease(LeasePolicy.DEFAULT.withoutRemoval()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "services:", "services: [", "\0", "services: []\n---\nservices: []"})
+    void aBadFileKeepsItsLastGoodVersionAndHoldsUpNoOther(String bad) throws IOException {
+        write("web.yaml", WEB);
+        DefinitionFiles files = new DefinitionFiles(folder);
+        write("web.yaml", bad);
+        write("web.yaml~", "of an editor");
+        write("db.json", "{\n\t\"services\": [{\"service\": \"db\", \"id\": 1}]}");
+
+        assertThat(settled(files).instances().keySet())
+                .extracting(InstanceKey::service)
+                .containsExactly("web", "db");
+        assertThat(files.definitions().mistakes()).hasSize(1);
+    }
+
+    @Test
+    void aFileIsGoneOnlyWhenTwoLooksMissIt() throws IOException {
+        Path file = write("web.yaml", WEB);
+        DefinitionFiles files = new DefinitionFiles(folder);
+        Files.delete(file);
+
+        assertThat(files.look()).isFalse();
+        assertThat(files.look()).isTrue();
+        assertThat(files.definitions().instances()).isEmpty();
+    }
+
+    @Test
+    void aFolderThatIsAwayDeregistersNothing() throws IOException {
+        Path inner = Files.createDirectory(folder.resolve("inner"));
+        write("inner/web.yaml", WEB);
+        DefinitionFiles files = new DefinitionFiles(inner);
+        Path away = Files.move(inner, folder.resolve("away"));
+
+        assertThat(settled(files).instances()).hasSize(1);
+        assertThat(files.definitions().mistakes()).hasSize(1);
+        Files.move(away, inner);
+        assertThat(settled(files).mistakes()).isEmpty();
+    }
+
+    @Test
+    void aCopyTakesNoInstanceFromItsOriginal() throws IOException {
+        Path original = write("web.yaml", WEB);
+        DefinitionFiles files = new DefinitionFiles(folder);
+        write("copy.yaml", WEB);
+        assertThat(settled(files).mistakes()).singleElement().asString().contains("already defined by " + original);
+
+        write("web.yaml", WEB + "  weight: 7");
+        assertThat(settled(files).mistakes()).singleElement().asString().contains("already defined by " + original);
+    }
+
+    private static Definitions settled(DefinitionFiles files) {
+        files.look();
+        files.look();
+        return files.definitions();
+    }
+
+    private Path write(String name, String text) throws IOException {
+        return Files.writeString(folder.resolve(name), text);
+    }
+}
