@@ -1,0 +1,132 @@
+package io.serviceregistry.cli.agent.check;
+
+import io.serviceregistry.checks.Finding;
+import io.serviceregistry.checks.Health;
+import io.serviceregistry.checks.Schedule;
+import io.serviceregistry.cli.agent.definition.CheckDefinition;
+import io.serviceregistry.cli.agent.definition.Definition;
+import io.serviceregistry.cli.agent.definition.Question;
+import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.client.Check;
+import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.client.Endpoint;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The checks of one instance and their latest results. For one thread at a time; findings arrive from the engine's. */
+public final class InstanceChecks {
+    /** The output of a check that has its initial status. */
+    public static final String NO_RESULT = "no result yet";
+
+    private final Checker checker;
+    private Map<String, Started> checks = new LinkedHashMap<>();
+    private List<Endpoint> endpoints = List.of();
+
+    /** None yet. */
+    public InstanceChecks(Checker checker) {
+        this.checker = checker;
+    }
+
+    /** Runs these from now on. An equal check runs on; an edited one begins with its last result, unless the instance has moved. */
+    public void define(Definition instance, long nowNanos) {
+        boolean moved = !endpoints.equals(instance.spec().endpoints());
+        Map<String, Started> next = new LinkedHashMap<>();
+        for (CheckDefinition check : instance.checks()) {
+            Started former = checks.get(check.name());
+            if (former != null && former.definition.equals(check)) {
+                checks.remove(check.name());
+                next.put(check.name(), former);
+            } else {
+                Check first = former == null || moved
+                        ? new Check(check.name(), check.initial(), NO_RESULT)
+                        : former.result(nowNanos);
+                next.put(check.name(), new Started(check, first, nowNanos));
+            }
+        }
+        stop();
+        checks = next;
+        endpoints = instance.spec().endpoints();
+    }
+
+    /** In the order of their definitions. */
+    public List<Check> results(long nowNanos) {
+        return checks.values().stream().map(check -> check.result(nowNanos)).toList();
+    }
+
+    /** Whether the instance is down only for want of first results. Telling that would take a healthy one out for a moment. */
+    public boolean awaitsFirstResult(long nowNanos) {
+        return checks.values().stream().anyMatch(check -> check.awaitsFirstResult(nowNanos))
+                && checks.values().stream()
+                        .allMatch(check -> check.awaitsFirstResult(nowNanos)
+                                || check.result(nowNanos).status() != CheckStatus.CRITICAL);
+    }
+
+    /** Takes what the service says; false when it has no such check to report. */
+    public boolean report(Check report, long nowNanos) {
+        Started check = checks.get(report.name());
+        if (check == null || !check.isReported()) {
+            return false;
+        }
+        check.found(new Finding(Health.valueOf(report.status().name()), report.output()));
+        check.sinceNanos = nowNanos;
+        return true;
+    }
+
+    /** Ends them all. */
+    public void stop() {
+        checks.values().forEach(check -> check.end.run());
+    }
+
+    private final class Started {
+        private final CheckDefinition definition;
+        private final Check first;
+        private final Runnable end;
+        private volatile @Nullable Check latest;
+        /** Its start, or the service's last report. */
+        private long sinceNanos;
+
+        Started(CheckDefinition definition, Check first, long nowNanos) {
+            this.definition = definition;
+            this.first = first;
+            this.sinceNanos = nowNanos;
+            this.end = checker.start(definition, first.status(), this::found);
+        }
+
+        void found(Finding finding) {
+            latest = new Check(
+                    definition.name(), CheckStatus.valueOf(finding.health().name()), finding.output());
+        }
+
+        boolean isReported() {
+            return definition.question() instanceof Question.Reported;
+        }
+
+        boolean awaitsFirstResult(long nowNanos) {
+            return latest == null
+                    && first.status() == CheckStatus.CRITICAL
+                    && !isReported()
+                    && nowNanos - sinceNanos < timeToPass().toNanos();
+        }
+
+        /** At the longest: the first probe may be an interval away. A failure is told at once. */
+        private Duration timeToPass() {
+            Schedule schedule = definition.schedule();
+            return schedule.interval().plus(schedule.timeout()).multipliedBy(schedule.successes());
+        }
+
+        Check result(long nowNanos) {
+            if (definition.question() instanceof Question.Reported reported
+                    && nowNanos - sinceNanos >= reported.ttl().toNanos()) {
+                return new Check(
+                        definition.name(),
+                        CheckStatus.CRITICAL,
+                        "no report for " + HumanDuration.format(reported.ttl()));
+            }
+            return Objects.requireNonNullElse(latest, first);
+        }
+    }
+}
