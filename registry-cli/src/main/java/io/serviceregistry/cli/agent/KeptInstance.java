@@ -1,0 +1,132 @@
+package io.serviceregistry.cli.agent;
+
+import io.serviceregistry.cli.agent.check.Checker;
+import io.serviceregistry.cli.agent.check.InstanceChecks;
+import io.serviceregistry.cli.agent.definition.Definition;
+import io.serviceregistry.client.Check;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ReportedStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One instance of an agent, from its definition until it has drained. For one thread at a time; never blocks. */
+final class KeptInstance {
+    /** How long leaving waits for the registry to confirm the draining, before the time of draining counts all the same. */
+    private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final RegistryClient client;
+    private final InstanceChecks checks;
+    private final Consumer<String> log;
+    private Definition definition;
+    private InstanceSpec wanted;
+    private @Nullable Claim claim;
+    private String registration = "registering";
+    private List<Check> logged = List.of();
+    private boolean drained;
+    private boolean leaving;
+    private long drainsFromNanos;
+
+    KeptInstance(Definition definition, RegistryClient client, Checker checker, Consumer<String> log) {
+        this.definition = definition;
+        this.wanted = definition.spec();
+        this.client = client;
+        this.checks = new InstanceChecks(checker);
+        this.log = log;
+    }
+
+    /** Starts its checks; also calls back one that is leaving. */
+    void define(Definition next, long nowNanos) {
+        definition = next;
+        wanted = next.spec();
+        leaving = false;
+        checks.define(next, nowNanos);
+    }
+
+    void drain(boolean drained) {
+        this.drained = drained;
+    }
+
+    boolean report(Check report, long nowNanos) {
+        return checks.report(report, nowNanos);
+    }
+
+    void leave(long nowNanos) {
+        if (!leaving) {
+            leaving = true;
+            drained = false; // whoever defines it again begins anew
+            drainsFromNanos = nowNanos + CONFIRM_NANOS;
+            say("draining");
+        }
+    }
+
+    boolean isLeaving() {
+        return leaving;
+    }
+
+    Standing standing(long nowNanos) {
+        return new Standing(wanted(nowNanos), definition.place(), registration);
+    }
+
+    /** Tells the registry and the log what is new. */
+    void tick(long nowNanos) {
+        if (leaving ? claim == null : (!drained && checks.awaitsFirstResult(nowNanos))) {
+            return;
+        }
+        InstanceSpec spec = wanted(nowNanos);
+        logChanges(spec.checks());
+        if (claim == null) {
+            claim = new Claim(client, spec, nowNanos);
+        }
+        claim.pursue(spec, nowNanos);
+        if (leaving && claim.isDraining() && nowNanos - drainsFromNanos < 0) {
+            drainsFromNanos = nowNanos;
+        }
+        if (!registration.equals(claim.words())) {
+            registration = claim.words();
+            say(registration);
+        }
+    }
+
+    boolean hasDrained(Duration drain, long nowNanos) {
+        return leaving && (claim == null || drain.isZero() || nowNanos - drainsFromNanos >= drain.toNanos());
+    }
+
+    void close() {
+        checks.stop();
+        if (claim != null) {
+            claim.close();
+            say("deregistering");
+        }
+    }
+
+    /** The same object while nothing changes, which makes most ticks cheap. */
+    private InstanceSpec wanted(long nowNanos) {
+        List<Check> results = checks.results(nowNanos);
+        ReportedStatus status = drained || leaving ? ReportedStatus.DRAINING : ReportedStatus.UP;
+        if (wanted.status() != status || !wanted.checks().equals(results)) {
+            wanted = wanted.withStatus(status).withChecks(results);
+        }
+        return wanted;
+    }
+
+    private void logChanges(List<Check> results) {
+        if (results.equals(logged)) {
+            return;
+        }
+        for (Check check : results) {
+            if (logged.stream()
+                    .noneMatch(last -> last.name().equals(check.name()) && last.status() == check.status())) {
+                say("check " + check.name() + " is " + check.status() + ": " + check.output());
+            }
+        }
+        logged = results;
+    }
+
+    private void say(String what) {
+        log.accept(definition.key() + ": " + what);
+    }
+}

@@ -1,0 +1,153 @@
+package io.serviceregistry.cli.agent.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.NetUtil;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.cli.agent.Agent;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.client.RegistryClient;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The port of the API. On Netty, which the client brings anyway: a watch holds no thread, and ends with its connection. */
+public final class AgentApi implements AutoCloseable {
+    static final int MAX_CONNECTIONS = 1_024;
+
+    private static final int MAX_BODY_BYTES = 64 << 10; // several times the largest metadata
+    private static final long MAX_SILENT_SECONDS =
+            ApiRoutes.MAX_WAIT.plusMinutes(1).toSeconds();
+
+    private final EventLoopGroup thread =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("agent-api", true), NioIoHandler.newFactory());
+    private final LocalCallers callers;
+    private final ApiRoutes routes;
+    private int connections;
+
+    /** With a token, callers must show it. */
+    public AgentApi(Agent agent, RegistryClient client, @Nullable String token) {
+        callers = new LocalCallers(token);
+        routes = new ApiRoutes(agent, new LiveViews(client, thread));
+    }
+
+    /** Listens on 127.0.0.1, for port 0 at any that is free; returns the port. */
+    public int listen(int port) {
+        ChannelFuture bound = new ServerBootstrap()
+                .group(thread)
+                .channel(NioServerSocketChannel.class)
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.pipeline()
+                                .addLast(
+                                        new ReadTimeoutHandler(MAX_SILENT_SECONDS, TimeUnit.SECONDS),
+                                        new HttpServerCodec(),
+                                        new HttpObjectAggregator(MAX_BODY_BYTES),
+                                        new Connection());
+                    }
+                })
+                .bind(NetUtil.LOCALHOST4, port)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "PORT_BUSY",
+                    "--api-port " + port + ": " + bound.cause().getMessage());
+        }
+        return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+    }
+
+    @Override
+    public void close() {
+        var unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+
+    private final class Connection extends SimpleChannelInboundHandler<FullHttpRequest> {
+        private Future<?> underway = CompletableFuture.completedFuture(null);
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            if (++connections > MAX_CONNECTIONS) {
+                send(
+                        context,
+                        Answer.error(503, "TOO_MANY_CONNECTIONS", "the agent takes at most " + MAX_CONNECTIONS),
+                        false);
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            connections--;
+            underway.cancel(false);
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+            if (!underway.isDone() || !context.channel().isWritable()) {
+                var unused = context.close(); // asks on without reading: answers would pile up, or pass each other
+                return;
+            }
+            if (request.decoderResult().isFailure() || !ByteBufUtil.isText(request.content(), UTF_8)) {
+                send(context, Answer.error(400, "MALFORMED", "expected HTTP/1.1 with a body in UTF-8"), false);
+                return;
+            }
+            boolean keepAlive = HttpUtil.isKeepAlive(request);
+            CompletableFuture<Answer> answer = callers.findRefusal(request.headers())
+                    .map(Answer::now)
+                    .orElseGet(() -> routes.answer(
+                            request.method().name(),
+                            request.uri(),
+                            request.content().toString(UTF_8)));
+            underway = answer;
+            var unused = answer.thenAccept(given -> send(context, given, keepAlive));
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var unused = context.close();
+        }
+    }
+
+    private static void send(ChannelHandlerContext context, Answer answer, boolean keepAlive) {
+        byte[] body = (answer.body() + "\n").getBytes(UTF_8);
+        FullHttpResponse response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), Unpooled.wrappedBuffer(body));
+        response.headers()
+                .set("Content-Type", "application/json")
+                .setInt("Content-Length", body.length)
+                .set("Cache-Control", "no-store")
+                .set("X-Content-Type-Options", "nosniff")
+                .set("Connection", keepAlive ? "keep-alive" : "close");
+        if (response.status().equals(HttpResponseStatus.UNAUTHORIZED)) {
+            response.headers().set("WWW-Authenticate", "Bearer");
+        }
+        var unused = context.writeAndFlush(response)
+                .addListener(keepAlive ? ChannelFutureListener.CLOSE_ON_FAILURE : ChannelFutureListener.CLOSE);
+    }
+}

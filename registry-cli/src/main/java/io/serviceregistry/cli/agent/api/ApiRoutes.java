@@ -1,0 +1,147 @@
+package io.serviceregistry.cli.agent.api;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.serviceregistry.cli.agent.Agent;
+import io.serviceregistry.cli.agent.Standing;
+import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.agent.definition.DefinitionReader;
+import io.serviceregistry.cli.agent.definition.Document;
+import io.serviceregistry.cli.agent.definition.Section;
+import io.serviceregistry.cli.agent.definition.Value;
+import io.serviceregistry.cli.output.InstanceJson;
+import io.serviceregistry.client.Check;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.ViewQuery;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Maps requests to the agent, and back. {@code reference.yaml} lists the routes. */
+final class ApiRoutes {
+    static final Duration MAX_WAIT = Duration.ofMinutes(5);
+
+    private static final String PLACE = "request";
+    private static final Pattern SERVICE = Pattern.compile("/v1/services/([^/]+)/?");
+    private static final Pattern INSTANCES = Pattern.compile("/v1/instances/?");
+    private static final Pattern INSTANCE =
+            Pattern.compile("/v1/instances/([^/]+)/([^/]+)(?:(/drain)|/checks/([^/]+))?/?");
+    private static final List<String> PARAMETERS = List.of("namespace", "after", "wait");
+
+    private final Agent agent;
+    private final LiveViews views;
+
+    ApiRoutes(Agent agent, LiveViews views) {
+        this.agent = agent;
+        this.views = views;
+    }
+
+    CompletableFuture<Answer> answer(String method, String uri, String body) {
+        try {
+            return route(method, new QueryStringDecoder(uri), body.replaceFirst("^\uFEFF", ""));
+        } catch (DefinitionException | IllegalArgumentException e) { // the latter for a broken escape
+            return Answer.error(400, "INVALID_FIELD", e.getMessage()).now();
+        }
+    }
+
+    private CompletableFuture<Answer> route(String method, QueryStringDecoder uri, String body) {
+        if (!PARAMETERS.containsAll(uri.parameters().keySet())) {
+            throw new DefinitionException(
+                    PLACE, "parameters " + uri.parameters().keySet() + " (expected: of " + PARAMETERS + ')');
+        }
+        Value namespace = parameter(uri, "namespace", InstanceKey.DEFAULT_NAMESPACE);
+        Matcher service = SERVICE.matcher(uri.rawPath());
+        Matcher instance = INSTANCE.matcher(uri.rawPath());
+        if (method.equals("GET") && service.matches()) {
+            return discover(namespace, segment("service", service.group(1)), uri);
+        }
+        if (method.equals("GET") && INSTANCES.matcher(uri.rawPath()).matches()) {
+            return standings().now();
+        }
+        boolean put = method.equals("PUT");
+        if (instance.matches() && (put || (method.equals("DELETE") && instance.group(4) == null))) {
+            InstanceKey key = DefinitionReader.key(
+                    namespace, segment("service", instance.group(1)), segment("id", instance.group(2)));
+            return change(key, instance, put, body).now();
+        }
+        // Not 404, which tells a service to register again.
+        return Answer.error(
+                        400,
+                        "NO_SUCH_ROUTE",
+                        method + ' ' + uri.rawPath() + " (expected: GET /v1/services/SERVICE, GET /v1/instances,"
+                                + " PUT or DELETE /v1/instances/SERVICE/ID[/drain], PUT /v1/instances/SERVICE/ID/checks/NAME)")
+                .now();
+    }
+
+    private CompletableFuture<Answer> discover(Value namespace, Value service, QueryStringDecoder uri) {
+        String after = parameter(uri, "after", "").text();
+        return views.discover(
+                ViewQuery.of(service.name(DefinitionReader.MAX_NAME))
+                        .inNamespace(namespace.name(DefinitionReader.MAX_NAME)),
+                after,
+                parameter(uri, "wait", after.isEmpty() ? "5s" : "30s").duration(Duration.ZERO, MAX_WAIT));
+    }
+
+    private Answer change(InstanceKey key, Matcher path, boolean put, String body) {
+        if (path.group(4) != null) {
+            Section report = new Section(Document.json(PLACE, body));
+            Check check = new Check(
+                    segment("name", path.group(4)).text(),
+                    report.required("status").status(),
+                    report.find("output").map(Value::text).orElse(""));
+            report.refuseOtherKeys();
+            return answerTo(agent.report(key, check), "ttl check " + check.name() + " of " + key);
+        }
+        if (path.group(3) != null) {
+            return answerTo(agent.drain(key, put), "instance " + key);
+        }
+        return answerTo(
+                put ? agent.register(DefinitionReader.ofEntry(Document.json(PLACE, body), key)) : agent.deregister(key),
+                "instance " + key);
+    }
+
+    private static Answer answerTo(Agent.Verdict verdict, String subject) {
+        return switch (verdict) {
+            case ACCEPTED -> new Answer(202, JsonNodeFactory.instance.objectNode());
+            case UNKNOWN -> Answer.error(404, "NOT_FOUND", "this agent has no " + subject);
+            case DEFINED_ELSEWHERE ->
+                Answer.error(409, "DEFINED_ELSEWHERE", "a file or a container defines " + subject);
+            case FULL ->
+                Answer.error(429, "TOO_MANY_INSTANCES", "an agent keeps at most " + DefinitionReader.MAX_INSTANCES);
+            case ENDING -> Answer.error(503, "UNAVAILABLE", "the agent is ending");
+        };
+    }
+
+    private Answer standings() {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ArrayNode instances = json.putArray("instances");
+        for (Standing standing : agent.standings()) {
+            InstanceSpec spec = standing.spec();
+            instances
+                    .addObject()
+                    .put("instance_id", spec.key().instanceId())
+                    .put("namespace", spec.key().namespace())
+                    .put("service", spec.key().service())
+                    .put("defined_by", standing.place())
+                    .put("registration", standing.registration())
+                    .put("reported_status", spec.status().name())
+                    .set("checks", InstanceJson.checks(spec));
+        }
+        agent.mistakes().forEach(json.putArray("mistakes")::add);
+        return new Answer(200, json);
+    }
+
+    private static Value parameter(QueryStringDecoder uri, String name, String otherwise) {
+        return Value.of(PLACE, name, String.join(",", uri.parameters().getOrDefault(name, List.of(otherwise))));
+    }
+
+    /** Decoded as a path, where a plus is no blank. */
+    private static Value segment(String name, String raw) {
+        return Value.of(PLACE, name, new QueryStringDecoder(raw).path());
+    }
+}

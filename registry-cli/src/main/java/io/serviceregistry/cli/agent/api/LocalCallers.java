@@ -1,0 +1,41 @@
+package io.serviceregistry.cli.agent.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.handler.codec.http.HttpHeaders;
+import java.security.MessageDigest;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets programs of this machine in, and keeps out the pages that its browser shows.
+ *
+ * <p>A page whose name was rebound to 127.0.0.1 sends that name as {@code Host}. Any other page is given away by {@code Origin} or
+ * {@code Sec-Fetch-Site}, which scripts cannot remove. A browser too old for the latter can send a GET whose answer the page cannot
+ * read; changes take PUT or DELETE, and so a preflight.
+ */
+final class LocalCallers {
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127\\.0\\.0\\.1|\\[::1])(:[0-9]+)?");
+
+    private final @Nullable String token;
+
+    LocalCallers(@Nullable String token) {
+        this.token = token;
+    }
+
+    Optional<Answer> findRefusal(HttpHeaders headers) {
+        if (!LOOPBACK.matcher(String.join(",", headers.getAll("Host"))).matches()) {
+            return Optional.of(Answer.error(403, "FOREIGN_HOST", "Host must be 127.0.0.1 or localhost"));
+        }
+        if (headers.contains("Origin") || !headers.get("Sec-Fetch-Site", "none").equals("none")) {
+            return Optional.of(Answer.error(403, "WEB_PAGE", "web pages cannot use the agent"));
+        }
+        String shown = headers.get("Authorization", "").replaceFirst("(?i)^Bearer +", "");
+        if (token != null && !MessageDigest.isEqual(shown.getBytes(UTF_8), token.getBytes(UTF_8))) {
+            return Optional.of(Answer.error(
+                    401, "UNAUTHENTICATED", "send the token of --api-token-file as Authorization: Bearer"));
+        }
+        return Optional.empty();
+    }
+}

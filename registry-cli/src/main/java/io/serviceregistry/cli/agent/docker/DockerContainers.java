@@ -1,0 +1,171 @@
+package io.serviceregistry.cli.agent.docker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.cli.agent.definition.Definition;
+import io.serviceregistry.cli.agent.definition.Definitions;
+import io.serviceregistry.client.InstanceKey;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the labelled containers of a Docker engine.
+ *
+ * <p>An event only says that it is time to list them again, so a lost event or a new connection needs no care. While the engine is
+ * away the last list stays in force: containers can outlive it, and their checks tell.
+ *
+ * <p>Confined to its own thread.
+ */
+public final class DockerContainers implements AutoCloseable {
+    // Without a version: no single one is accepted by both old and new engines, and the fields read here are in all.
+    private static final String LIST =
+            filtered("/containers/json", "{\"label\":[\"" + ContainerLabels.SERVICE + "\"]}");
+    private static final String EVENTS =
+            filtered("/events", "{\"event\":[\"start\",\"die\",\"pause\",\"unpause\",\"connect\",\"disconnect\"]}");
+    private static final long TICK_MILLIS = 250;
+    private static final int RETRY_TICKS = 4;
+    private static final int REFRESH_TICKS = 120;
+    private static final int LISTS_PER_EVENT = 2; // nothing promises that the list shows an event at once
+    private static final int MAX_SILENT_SECONDS = 30;
+    private static final int MAX_LIST_BYTES = 32 << 20; // some 3 KB a container
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Path socket;
+    private final Consumer<Definitions> listener;
+    private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("agent-docker", true), NioIoHandler.newFactory());
+    private Map<InstanceKey, Definition> known = Map.of();
+    private @Nullable Channel events;
+    private @Nullable Channel listing;
+    private int listsDue;
+    private long ticks;
+
+    /** Begins to follow; the listener must not block. */
+    public DockerContainers(Path socket, Consumer<Definitions> listener) {
+        this.socket = socket;
+        this.listener = listener;
+        var unused = thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void close() {
+        var unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+
+    private void tick() {
+        if (ticks % RETRY_TICKS == 0 && (events == null || !events.isOpen())) {
+            events = get(EVENTS, new Events());
+        }
+        if (++ticks % REFRESH_TICKS == 0) {
+            listsDue = Math.max(listsDue, 1);
+        }
+        if (listsDue > 0 && (listing == null || !listing.isOpen())) {
+            listsDue--;
+            listing = get(
+                    LIST,
+                    new ReadTimeoutHandler(MAX_SILENT_SECONDS),
+                    new HttpObjectAggregator(MAX_LIST_BYTES),
+                    new Listing());
+        }
+    }
+
+    /** Null when the system has no socket to give. */
+    private @Nullable Channel get(String uri, ChannelHandler... readers) {
+        ChannelFuture connecting = new Bootstrap()
+                .group(thread)
+                .channel(NioDomainSocketChannel.class)
+                .handler(new HttpClientCodec())
+                .connect(UnixDomainSocketAddress.of(socket));
+        var unused = connecting.addListener(done -> {
+            if (!done.isSuccess()) {
+                failed(done.cause());
+                return;
+            }
+            FullHttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, uri);
+            request.headers().set("Host", "docker");
+            var unusedWrite = connecting.channel().pipeline().addLast(readers).writeAndFlush(request);
+        });
+        return connecting.cause() == null ? connecting.channel() : null;
+    }
+
+    private void failed(Throwable cause) {
+        String why =
+                Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+        listener.accept(new Definitions(known, List.of("Docker at " + socket + ": " + why + "; trying on")));
+    }
+
+    private static String filtered(String path, String filters) {
+        return path + "?filters=" + URLEncoder.encode(filters, UTF_8);
+    }
+
+    /** The head of the answer counts as an event: what happened before it is in the list that follows. */
+    private final class Events extends SimpleChannelInboundHandler<HttpObject> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
+            listsDue = LISTS_PER_EVENT;
+            if (part instanceof LastHttpContent || part.decoderResult().isFailure()) {
+                var unused = context.close();
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var unused = context.close();
+        }
+    }
+
+    private final class Listing extends SimpleChannelInboundHandler<FullHttpResponse> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, FullHttpResponse answer) throws IOException {
+            JsonNode containers = answer.status().equals(HttpResponseStatus.OK)
+                    ? JSON.readTree(answer.content().toString(UTF_8))
+                    : JSON.missingNode();
+            if (!containers.isArray()) {
+                throw new IOException("answers " + answer.status() + " without a list of containers");
+            }
+            Definitions definitions = ContainerLabels.read(containers);
+            known = definitions.instances();
+            listener.accept(definitions);
+            var unused = context.close();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var unused = context.close();
+            listsDue = 1;
+            failed(cause);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.serviceregistry.cli.agent.docker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A Docker engine on a Unix socket, with the containers that a test gives it. */
+public final class ManualDocker implements AutoCloseable {
+    private final Path socket;
+    private final ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+    private final List<SocketChannel> followers = new ArrayList<>();
+    private String containers = "[]";
+
+    /** Listens, without containers. */
+    public ManualDocker(Path socket) throws IOException {
+        this.socket = socket;
+        server.bind(UnixDomainSocketAddress.of(socket));
+        new Thread(this::serve, "docker").start();
+    }
+
+    /** The list of one container at 127.0.0.1. */
+    public static JsonNode listOf(int port, Map<String, String> labels) {
+        return new ObjectMapper()
+                .valueToTree(List.of(Map.of(
+                        "Id",
+                        "0123456789abcdef",
+                        "Names",
+                        List.of("/shop-web-1"),
+                        "State",
+                        "running",
+                        "Labels",
+                        labels,
+                        "Ports",
+                        List.of(Map.of("PrivatePort", port, "Type", "tcp"), Map.of("PrivatePort", 53, "Type", "udp")),
+                        "NetworkSettings",
+                        Map.of("Networks", Map.of("bridge", Map.of("IPAddress", "127.0.0.1"))))));
+    }
+
+    /** Has these from now on, and sends an event. */
+    public synchronized void run(JsonNode list) throws IOException {
+        containers = list.toString();
+        for (SocketChannel follower : followers) {
+            follower.write(UTF_8.encode("13\r\n{\"Action\":\"start\"}\n\r\n"));
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        server.close();
+        Files.delete(socket);
+        for (SocketChannel follower : followers) {
+            follower.close();
+        }
+    }
+
+    private void serve() {
+        while (server.isOpen()) {
+            try {
+                SocketChannel caller = server.accept();
+                answer(caller, new BufferedReader(Channels.newReader(caller, UTF_8)).readLine());
+            } catch (IOException e) {
+                // The caller has left, or the engine is closed.
+            }
+        }
+    }
+
+    private synchronized void answer(SocketChannel caller, @Nullable String request) throws IOException {
+        if (server.isOpen() && request != null && request.startsWith("GET /events?")) {
+            caller.write(UTF_8.encode("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"));
+            followers.add(caller);
+            return;
+        }
+        try (caller) {
+            caller.write(UTF_8.encode(
+                    "HTTP/1.1 200 OK\r\nContent-Length: " + containers.length() + "\r\n\r\n" + containers));
+        }
+    }
+}
