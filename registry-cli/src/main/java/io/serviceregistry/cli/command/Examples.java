@@ -20,6 +20,7 @@ final class Examples {
         renew payments p1
         update payments p1 --status DRAINING
         deregister payments p1
+        agent --config services.yaml
         discover payments --zone eu-1
         watch payments
         services --ns shop

@@ -61,6 +61,7 @@ public final class RegistryCtl extends CommandGroup {
                 .addSubcommand(new Renew(session))
                 .addSubcommand(new Update(session))
                 .addSubcommand(new Deregister(session))
+                .addSubcommand(new AgentCommand(session))
                 .addSubcommand(new Discover(session))
                 .addSubcommand(new Watch(session))
                 .addSubcommand(new Services(session))

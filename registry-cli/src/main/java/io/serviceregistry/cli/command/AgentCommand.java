@@ -1,0 +1,67 @@
+package io.serviceregistry.cli.command;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The options of the agent. Every command loads this class, so the work is in {@link AgentRun}. */
+@Command(
+        name = "agent",
+        description = {
+            "Register services that know nothing of the registry, and check them.",
+            "Stays until it is interrupted; then drains and deregisters. Files, API and labels are described in"
+                    + " agent/reference.yaml, below cluster-config or a package's config."
+        })
+final class AgentCommand implements Callable<Integer> {
+    private final Session session;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE_OR_FOLDER",
+            description = "Services and their checks; read again on change.")
+    @Nullable
+    Path config;
+
+    @Option(names = "--validate", description = "Only read the files; exit code 2 if one has a mistake.")
+    boolean validate;
+
+    @Option(
+            names = "--drain",
+            paramLabel = "DURATION",
+            description = "How long an instance is DRAINING before it is deregistered; default: 5s.")
+    Duration drain = Duration.ofSeconds(5);
+
+    @Option(
+            names = "--api-port",
+            paramLabel = "PORT",
+            description =
+                    "Serve the API on 127.0.0.1; 0: any port. Callers act with the agent's rights. Default: no API.")
+    @Nullable
+    Integer apiPort;
+
+    @Option(
+            names = "--api-token-file",
+            paramLabel = "FILE",
+            description = "A secret that callers of the API must send as a bearer token; read at the start.")
+    @Nullable
+    Path apiTokenFile;
+
+    @Option(
+            names = "--docker-socket",
+            paramLabel = "PATH",
+            description = "Register this engine's containers that have the label registry.service. Default: none.")
+    @Nullable
+    Path dockerSocket;
+
+    AgentCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return new AgentRun(session, this).run();
+    }
+}

@@ -1,0 +1,176 @@
+package io.serviceregistry.cli.command;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.cli.agent.Agent;
+import io.serviceregistry.cli.agent.Source;
+import io.serviceregistry.cli.agent.api.AgentApi;
+import io.serviceregistry.cli.agent.check.Checker;
+import io.serviceregistry.cli.agent.definition.DefinitionFiles;
+import io.serviceregistry.cli.agent.definition.Definitions;
+import io.serviceregistry.cli.agent.docker.DockerContainers;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.cli.output.Printable;
+import io.serviceregistry.cli.text.TextFile;
+import io.serviceregistry.client.RegistryClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.Security;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Puts an agent together, and gives it its threads and its end. */
+final class AgentRun {
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final long LOOK_MILLIS = 1_000;
+    private static final Duration MAX_DRAIN = Duration.ofHours(1);
+    /** Beyond draining: for the registry to confirm it, and to deregister. */
+    private static final Duration END_LIMIT = Duration.ofSeconds(15);
+
+    private final Session session;
+    private final AgentCommand options;
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    AgentRun(Session session, AgentCommand options) {
+        this.session = session;
+        this.options = options;
+    }
+
+    /** The exit code. */
+    int run() throws InterruptedException {
+        checkOptions();
+        DefinitionFiles files = options.config == null ? null : new DefinitionFiles(options.config);
+        String token = options.apiTokenFile == null ? null : token(options.apiTokenFile);
+        if (files != null && options.validate) {
+            return validate(files.definitions());
+        }
+        // Before the first lookup. Java would keep an address for 30 s and its lack for 10, while containers come and
+        // go.
+        Security.setProperty("networkaddress.cache.ttl", "2");
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        try (RegistryClient client = session.connectForLong();
+                Checker checker = new Checker(client, this::say)) {
+            Agent agent = new Agent(client, checker, session.clock(), options.drain, this::say);
+            try (AgentApi api = new AgentApi(agent, client, token)) {
+                if (options.apiPort != null) {
+                    say("API at http://127.0.0.1:" + api.listen(options.apiPort));
+                }
+                serve(agent, files);
+            }
+        } finally {
+            ended.complete(true);
+        }
+        return ExitCode.OK.number();
+    }
+
+    private void serve(Agent agent, @Nullable DefinitionFiles files) throws InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(agent), "leave"));
+        // A thread of their own: a disk that hangs must not keep results from the registry.
+        ScheduledExecutorService reader =
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("agent-files", true));
+        Optional<DockerContainers> docker = Optional.ofNullable(options.dockerSocket)
+                .map(socket -> Path.of(socket.toString().replaceFirst("^unix:", ""))) // as DOCKER_HOST has it
+                .map(socket -> new DockerContainers(socket, containers -> agent.define(Source.DOCKER, containers)));
+        try {
+            if (files != null) {
+                take(files, agent);
+                var unused = reader.scheduleWithFixedDelay(
+                        () -> reload(files, agent), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            }
+            while (agent.tick()) {
+                session.clock().pause(TICK);
+            }
+        } finally {
+            reader.shutdown();
+            docker.ifPresent(DockerContainers::close);
+        }
+    }
+
+    private void reload(DefinitionFiles files, Agent agent) {
+        try {
+            if (files.look()) {
+                take(files, agent);
+            }
+        } catch (RuntimeException e) { // the executor would never look again
+            say("cannot read " + options.config + ": " + e);
+        }
+    }
+
+    private void take(DefinitionFiles files, Agent agent) {
+        Definitions definitions = files.definitions();
+        agent.define(Source.FILE, definitions);
+        say(summary(definitions));
+    }
+
+    /** On a signal. The JVM ends when this returns. */
+    private void leave(Agent agent) {
+        agent.end();
+        ended.completeOnTimeout(false, options.drain.plus(END_LIMIT).toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private int validate(Definitions definitions) {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("instances", definitions.instances().size());
+        definitions.mistakes().forEach(json.putArray("mistakes")::add);
+        session.answer(json, () -> {
+            definitions.mistakes().forEach(mistake -> session.terminal().notice(Printable.of(mistake)));
+            session.terminal().answer(summary(definitions));
+        });
+        return (definitions.mistakes().isEmpty() ? ExitCode.OK : ExitCode.USAGE).number();
+    }
+
+    private String summary(Definitions definitions) {
+        return "Read " + options.config + "; instances: "
+                + definitions.instances().size() + ", mistakes: "
+                + definitions.mistakes().size();
+    }
+
+    private void checkOptions() {
+        Path config = options.config;
+        Integer port = options.apiPort;
+        require(config != null || !options.validate, "--validate needs --config");
+        require(
+                config != null || port != null || options.dockerSocket != null,
+                "name --config, --api-port or --docker-socket");
+        require(config == null || !config.toString().isEmpty(), "--config is empty (expected: a file or folder)");
+        require(
+                config == null || Files.isRegularFile(config) || Files.isDirectory(config),
+                "--config " + config + ": no such file or folder");
+        require(port == null || (port >= 0 && port <= 65_535), "--api-port " + port + " (expected: 0 to 65535)");
+        require(port != null || options.apiTokenFile == null, "--api-token-file needs --api-port");
+        require(options.drain.compareTo(MAX_DRAIN) <= 0, "--drain is too long (expected: at most 1h)");
+    }
+
+    private static String token(Path file) {
+        try {
+            String token = TextFile.read(file).strip();
+            require(
+                    token.matches("[!-~]{16,}"),
+                    "--api-token-file " + file + " (expected: one word of 16 or more ASCII characters)");
+            return token;
+        } catch (IOException e) {
+            throw new CliException(ExitCode.USAGE, "USAGE", "--api-token-file cannot be read: " + e.getMessage());
+        }
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new CliException(ExitCode.USAGE, "USAGE", otherwise);
+        }
+    }
+
+    private void say(String what) {
+        session.terminal().notice(session.clock().now().truncatedTo(ChronoUnit.SECONDS) + " " + Printable.of(what));
+    }
+}

@@ -1,0 +1,370 @@
+package io.serviceregistry.cli.agent;
+
+import static io.serviceregistry.cli.agent.Processes.soon;
+import static io.serviceregistry.client.EffectiveStatus.DOWN;
+import static io.serviceregistry.client.EffectiveStatus.DRAINING;
+import static io.serviceregistry.client.EffectiveStatus.LAPSED;
+import static io.serviceregistry.client.EffectiveStatus.UP;
+import static io.serviceregistry.client.EffectiveStatus.WARN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.serviceregistry.cli.agent.docker.ManualDocker;
+import io.serviceregistry.client.ChangeReason;
+import io.serviceregistry.client.Check;
+import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.client.EffectiveStatus;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceAnswer;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceNotFoundException;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.ViewChange;
+import io.serviceregistry.client.ViewListener;
+import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.node.boot.Node;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.RecordingFaults;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Real agents at one real node. In an order, so that the outage is also the time that other tests would wait. */
+@Timeout(240)
+@EnabledOnOs(OS.LINUX)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class AgentClusterTest {
+    private static final Duration TTL = Duration.ofSeconds(4);
+    private static final int OUTAGE = Order.DEFAULT + 1;
+
+    @TempDir
+    private static Path folder;
+
+    private static List<Integer> ports;
+    private static NodeConfig config;
+    private static Node node;
+    private static RegistryClient client;
+    private static AgentProcess agent;
+    private static @Nullable AgentProcess latecomer;
+
+    @BeforeAll
+    static void start() throws Exception {
+        ports = FreePorts.find(4);
+        agent = new AgentProcess(folder.resolve("a"), address(), "200ms");
+        agent.define("edited", "check: {command: 'echo fine$REGISTRY_SECRET', timeout: 1m}");
+        config = NodeConfigLoader.parse(
+                """
+            cluster:
+              id: test
+              members: [{id: n1, grpc: "%s", http: "127.0.0.1:%d", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}]
+            node: {id: n1, data-dir: "%s"}
+            lease: {grace: 1m}
+            """.formatted(address(), ports.get(1), ports.get(2), ports.get(3), folder.resolve("data")), Map.of());
+        node = Node.start(config, new RecordingFaults());
+        client = RegistryClient.builder()
+                .addresses(address())
+                .callDeadline(Duration.ofMinutes(1))
+                .build();
+    }
+
+    @AfterAll
+    static void stop() {
+        Stream.concat(Stream.of(agent), Stream.ofNullable(latecomer))
+                .forEach(each -> each.process.destroyForcibly().onExit().join());
+        client.close();
+        assertThat(node.stop()).isEmpty();
+    }
+
+    @Test
+    void nginxIsUpOnlyWhileItAnswers() throws Exception {
+        assumeTrue(
+                new ProcessBuilder("sh", "-c", "nginx -v").start().waitFor() == 0,
+                "SKIPPED: nginx is not installed (Debian: apt-get install nginx)");
+        int port = FreePorts.find(1).get(0);
+        Files.writeString(folder.resolve("nginx.conf"), """
+            daemon off; master_process off; pid nginx.pid; events {}
+            http {
+              client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+              access_log off;
+              server { listen 127.0.0.1:%d; return 200; }
+            }
+            """.formatted(port));
+        put(
+                "nginx/1",
+                "{'endpoint': 'http://127.0.0.1:" + port
+                        + "', 'check': {'http': '/', 'interval': '300ms', 'failures': 2}}");
+        awaitStatus("nginx", DOWN);
+        assertThat(instance("nginx").reason()).as("was never UP").isEqualTo(ChangeReason.REGISTERED);
+
+        Process nginx =
+                new ProcessBuilder("nginx", "-e", "stderr", "-p", folder.toString(), "-c", "nginx.conf").start();
+        try {
+            awaitStatus("nginx", UP);
+            Processes.signal("STOP", nginx);
+            new Socket("127.0.0.1", port).close(); // it still accepts
+            awaitStatus("nginx", DOWN);
+            Processes.signal("CONT", nginx);
+            awaitStatus("nginx", UP);
+        } finally {
+            nginx.destroyForcibly().waitFor();
+            agent.call("DELETE /v1/instances/nginx/1", "");
+        }
+    }
+
+    @Test
+    void aServiceReportsAndDrainsAndItsAliasFollows() throws IOException {
+        put("queue/1", "{'check': {'ttl': '1h'}}");
+        put("worker/1", "{'check': {'alias': {'service': 'queue'}, 'interval': '100ms', 'failures': 1}}");
+        awaitStatus("worker", DOWN);
+
+        put("queue/1/checks/ttl", "{'status': 'warning', 'output': '3 waiting'}");
+        awaitStatus("worker", WARN);
+        assertThat(instance("queue").spec().checks()).extracting(Check::output).containsExactly("3 waiting");
+
+        put("queue/1/drain", "");
+        awaitStatus("queue", DRAINING);
+        awaitStatus("worker", DOWN);
+        assertThat(agent.call("DELETE /v1/instances/queue/1/drain", "")).startsWith("202");
+        awaitStatus("queue", WARN);
+
+        put("queue/1", "{'check': {'ttl': '100ms'}}");
+        awaitStatus("queue", DOWN);
+    }
+
+    @Test
+    void anEditThatTheRegistryRefusesLeavesTheInstanceRegisteredAndChecked() {
+        InstanceSpec good = InstanceSpec.of(InstanceKey.of("misedited", "1"));
+        InstanceSpec bad = good.withZone("no zone");
+        Claim claim = new Claim(client, good, 0);
+        soon().untilAsserted(() -> {
+            claim.pursue(bad, 0);
+            assertThat(claim.words()).startsWith("refused");
+        });
+
+        soon().untilAsserted(() -> {
+            claim.pursue(bad.withChecks(List.of(new Check("a", CheckStatus.CRITICAL))), 0);
+            assertThat(instance("misedited").status()).isEqualTo(DOWN);
+        });
+        soon().untilAsserted(() -> {
+            claim.pursue(good.withZone("b"), 0);
+            assertThat(instance("misedited").spec().zone()).isEqualTo("b");
+        });
+        claim.close();
+    }
+
+    @Test
+    void aWatchIsAnsweredByTheNextChange() throws Exception {
+        String none = agent.call("GET /v1/services/awaited?wait=1m", "");
+        assertThat(none).contains("'empty_reason':'NO_SUCH_SERVICE'");
+        FutureTask<String> watch = new FutureTask<>(() -> agent.call(
+                "GET /v1/services/awaited?wait=5m&after=" + none.replaceFirst("(?s).*'revision':(\\d+).*", "$1"), ""));
+        new Thread(watch).start();
+
+        put("awaited/a%2Fb+c", "{}");
+
+        assertThat(watch.get()).contains("'instance_id':'a/b+c'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "403, Host: localhost.rebound.example",
+        "403, Host: localhost|Origin: null",
+        "403, Host: localhost|Sec-Fetch-Site: cross-site",
+        "401, Host: localhost"
+    })
+    void pagesAndStrangersAreRefused(String status, String headers) throws IOException {
+        assertThat(agent.call("PUT /v1/instances/stranger/1", headers.replace("|", "\r\n"), "{}"))
+                .startsWith(status);
+        assertThat(agent.call("GET /v1/instances", "")).startsWith("200").doesNotContain("stranger");
+    }
+
+    @Test
+    void theApiRunsNoCommandAndOverrulesNoFile() throws IOException {
+        assertThat(agent.call("PUT /v1/instances/run/1", "{'check': {'Command': 'true'}}"))
+                .startsWith("400")
+                .contains("files can have commands");
+        awaitStatus("edited", UP);
+        assertThat(agent.call("PUT /v1/instances/edited/1", "{}")).startsWith("409");
+        assertThat(agent.call("DELETE /v1/instances/edited/1", "")).startsWith("409");
+        assertThat(agent.call("PUT /v1/instances/edited/1/checks/command", "{'status': 'passing'}"))
+                .startsWith("404");
+    }
+
+    @Test
+    void aContainerIsRegisteredUntilTheEngineSaysThatItIsGone() throws IOException {
+        Path socket = agent.folder.resolve("docker.sock");
+        try (ManualDocker docker = new ManualDocker(socket)) {
+            docker.run(ManualDocker.listOf(ports.get(1), Map.of("registry.service", "boxed", "registry.id", "1")));
+            awaitStatus("boxed", UP);
+        }
+        soon().untilAsserted(
+                        () -> assertThat(agent.call("GET /v1/instances", "")).contains("Docker at"));
+        assertThat(agent.call("DELETE /v1/instances/boxed/1", "")).startsWith("409");
+
+        try (ManualDocker restarted = new ManualDocker(socket)) {
+            restarted.run(ManualDocker.listOf(ports.get(1), Map.of()));
+            soon().untilAsserted(() -> assertGone("boxed"));
+        }
+    }
+
+    @Test
+    @Order(OUTAGE)
+    void nothingLapsesInAnOutageOfThreeTtls() throws Exception {
+        awaitStatus("edited", UP);
+        put("rivalled/1", "{'ttl': '1s'}");
+        awaitStatus("rivalled", UP);
+        client.register(InstanceSpec.of(InstanceKey.of("rivalled", "1"))
+                .withZone("rival")
+                .withLease(LeasePolicy.withoutTtl()));
+        agent.awaitLog("rivalled/1: somebody else");
+        put("steady/1", "{'ttl': '" + TTL.toSeconds() + "s'}");
+        soon().untilAsserted(() ->
+                assertThat(agent.call("GET /v1/services/steady", "")).contains("'status':'UP'"));
+        InstanceKey steady = InstanceKey.of("steady", "1");
+        long began = System.nanoTime();
+        InstanceAnswer before = client.getInstance(steady);
+
+        assertThat(node.stop()).isEmpty();
+        long stopped = System.nanoTime();
+        agent.define("edited", "zone: b, check: {command: 'echo fine$REGISTRY_SECRET', timeout: 1m}");
+        latecomer = new AgentProcess(folder.resolve("b"), address(), "0s");
+        latecomer.define(
+                "late",
+                "ttl: 1s, remove-after: never, check: {command: 'echo $$ >pid; exec sleep 600', timeout: 1h, initial: passing}");
+        soon().pollDelay(TTL.multipliedBy(3))
+                .untilAsserted(() -> assertThat(agent.call("GET /v1/services/steady", ""))
+                        .contains("'status':'UP'", "'connected':false")
+                        .containsPattern("'age_millis':\\d{5}"));
+        assertThat(agent.call("GET /v1/services/unheard?wait=0s", "")).startsWith("503");
+        node = Node.start(config, new RecordingFaults());
+        long started = System.nanoTime();
+
+        agent.awaitLog("steady/1: no node answers");
+        soon().untilAsserted(
+                        () -> assertThat(agent.call("GET /v1/instances", "")).doesNotContain("no node answers"));
+        awaitStatus("steady", UP);
+        InstanceAnswer after = client.getInstance(steady);
+        // After the start a lease has one more TTL of grace.
+        Duration served = Duration.ofNanos(stopped - began + Math.max(0, System.nanoTime() - started - TTL.toNanos()));
+        assertThat(instance("rivalled").spec().zone()).isEqualTo("rival");
+        client.deregister(InstanceKey.of("rivalled", "1"));
+        assertThat(after.instance().leaseId()).isEqualTo(before.instance().leaseId());
+        boolean lapsed = after.instance().lapses() != before.instance().lapses();
+        assumeTrue(
+                !lapsed
+                        || served.compareTo(Objects.requireNonNullElse(
+                                        before.instance().leaseRemaining(), Duration.ZERO))
+                                < 0,
+                "SKIPPED: the machine stalled for the rest of the lease while the node was up");
+        assertThat(lapsed).isFalse();
+    }
+
+    @Test
+    @Order(OUTAGE + 1)
+    void aKilledAgentsLeasesLapseAndItsCommandsEnd() throws IOException {
+        AgentProcess killed = Objects.requireNonNull(latecomer);
+        awaitStatus("late", UP);
+        long command = Processes.awaitPid(killed.folder.resolve("pid"));
+
+        killed.process.destroyForcibly();
+
+        awaitStatus("late", LAPSED);
+        Processes.awaitEnd(command);
+    }
+
+    @Test
+    @Order(OUTAGE + 2)
+    void aFileEditedInTheOutageReplacesItsInstanceWithoutAGap() {
+        soon().untilAsserted(() -> assertThat(instance("edited").spec().zone()).isEqualTo("b"));
+
+        assertThat(instance("edited"))
+                .extracting(Instance::status, Instance::reason)
+                .containsExactly(UP, ChangeReason.REPLACED);
+        assertThat(instance("edited").spec().checks()).extracting(Check::output).containsExactly("fine");
+    }
+
+    @Test
+    @Order(OUTAGE + 3)
+    void anIdThatItsRivalHasLeftIsClaimedAgain() {
+        awaitStatus("rivalled", UP);
+    }
+
+    @Test
+    @Order(OUTAGE + 4)
+    void aGracefulEndDrainsAndThenDeregisters() throws InterruptedException {
+        List<EffectiveStatus> seen = new CopyOnWriteArrayList<>();
+        try (ServiceView view = client.view(ViewQuery.of("edited"))) {
+            view.addListener(new ViewListener() {
+                @Override
+                public void changed(ViewChange change) {
+                    change.current().all().forEach(instance -> seen.add(instance.status()));
+                }
+            });
+            view.awaitSynced(Duration.ofMinutes(1));
+
+            agent.process.destroy();
+
+            assertThat(agent.process.waitFor()).isEqualTo(143);
+            soon().untilAsserted(() -> assertGone("edited"));
+            soon().untilAsserted(() -> assertThat(seen).endsWith(DRAINING));
+        }
+    }
+
+    private static void put(String path, String body) throws IOException {
+        assertThat(agent.call("PUT /v1/instances/" + path, body)).startsWith("202");
+    }
+
+    /** By gRPC and by REST. */
+    private static void awaitStatus(String service, EffectiveStatus status) {
+        soon().untilAsserted(() -> {
+            assertThat(instance(service).status()).isEqualTo(status);
+            String url =
+                    "http://127.0.0.1:" + ports.get(1) + "/v1/namespaces/default/services/" + service + "/instances/1";
+            try (InputStream answer = URI.create(url).toURL().openStream()) {
+                assertThat(answer).asString(UTF_8).contains("EFFECTIVE_STATUS_" + status);
+            }
+        });
+    }
+
+    private static void assertGone(String service) {
+        assertThatThrownBy(() -> instance(service)).isInstanceOf(InstanceNotFoundException.class);
+    }
+
+    private static Instance instance(String service) {
+        return client.getInstance(InstanceKey.of(service, "1")).instance();
+    }
+
+    private static String address() {
+        return "127.0.0.1:" + ports.get(0);
+    }
+}

@@ -1,0 +1,79 @@
+package io.serviceregistry.cli.agent;
+
+import static io.serviceregistry.cli.agent.Processes.soon;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.cli.Main;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** {@code registryctl agent} as a process, with a folder of its own and its API. */
+final class AgentProcess {
+    private static final String TOKEN = "a-secret-of-this-test";
+
+    final Path folder;
+    final Process process;
+    private int port;
+
+    AgentProcess(Path folder, String registry, String drain) throws IOException {
+        this.folder = Files.createDirectory(folder);
+        Files.writeString(folder.resolve("token"), TOKEN + "\r\n");
+        ProcessBuilder java = new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "agent",
+                "--address=" + registry,
+                "--config=.",
+                "--drain=" + drain,
+                "--api-port=0",
+                "--api-token-file=token",
+                "--docker-socket=docker.sock");
+        java.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_"));
+        java.environment().put("REGISTRY_SECRET", "not for commands");
+        process = java.directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
+    }
+
+    /** Writes the file of a service, whose instance has the id 1. */
+    void define(String service, String keys) throws IOException {
+        Files.writeString(
+                folder.resolve(service + ".yaml"), "services: [{service: " + service + ", id: 1, " + keys + "}]");
+    }
+
+    void awaitLog(String text) {
+        soon().untilAsserted(() -> assertThat(folder.resolve("log")).content().contains(text));
+    }
+
+    /** Status, head and body of the answer. Single quotes stand for double ones, both ways. */
+    String call(String request, String body) throws IOException {
+        return call(request, "Host: localhost\r\nAuthorization: Bearer " + TOKEN, body);
+    }
+
+    String call(String request, String headers, String body) throws IOException {
+        if (port == 0) {
+            awaitLog("Read .");
+            port = Integer.parseInt(
+                    Files.readString(folder.resolve("log")).replaceFirst("(?s).*API at \\S+:(\\d+).*", "$1"));
+        }
+        // By a socket, since Java's clients send no foreign Host.
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            socket.setSoTimeout(90_000);
+            socket.getOutputStream()
+                    .write((request + " HTTP/1.1\r\n" + headers + "\r\nConnection: close\r\nContent-Length: "
+                                    + body.length() + "\r\n\r\n" + body.replace('\'', '"'))
+                            .getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8)
+                    .replace("HTTP/1.1 ", "")
+                    .replace('"', '\'');
+        }
+    }
+}
