@@ -3,6 +3,7 @@
 #   docker compose up --build                                           three nodes: 127.0.0.1:7401, 7402, 7403
 #   docker compose --env-file cluster-config/docker/five.env up --build  five, as a project of its own
 #   docker compose --profile demo up --build                            and services that find each other
+#   docker compose --profile agent up --build                           and a plain nginx, registered and checked by an agent
 #   docker compose --profile observe up --build                         and Prometheus on 9090, Grafana on 3000
 #
 # For docker compose, and docker-compose from 1.29 on.
@@ -118,6 +119,29 @@ services:
   order:
     <<: *example
     command: [order, --registry, "n1:7401,n2:7402,n3:7403"]
+
+  nginx:
+    image: ${NGINX_IMAGE:-nginx:1.28}
+    profiles: [agent]
+    restart: unless-stopped
+    mem_limit: 128m
+    security_opt: ["no-new-privileges:true"]
+    logging: *logging
+
+  agent:
+    <<: *confined
+    image: service-registry-agent:${IMAGE_TAG:-local}
+    build: { <<: *build, target: agent }
+    profiles: [agent]
+    restart: unless-stopped
+    init: true
+    mem_limit: 256m
+    pids_limit: 1024
+    environment: *environment
+    volumes: ["./cluster-config/agent/nginx.yaml:/etc/registry/agent/nginx.yaml:ro"]
+    # It stops before these, and has the time to drain.
+    depends_on: [nginx, n1, n2, n3]
+    stop_grace_period: 25s
 
   prometheus:
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}

@@ -1,6 +1,7 @@
 # The images of the registry. The context is the checkout: docker build -f cluster-config/docker/Dockerfile .
 #
 #   node       a node, and registryctl (the default)
+#   agent      registryctl agent, for the files in /etc/registry/agent; run it with --init, which reaps what commands leave
 #   example    the example services
 #
 # Built from the sources with Maven: a clean clone is enough. With the build argument PREBUILT=1 they take what
@@ -19,7 +20,7 @@ COPY . .
 RUN [ -n "$PREBUILT" ] \
     || mvn -q -B -Dquick -pl registry-node,registry-cli,registry-client/examples -am package
 
-# What both images have: a user, and the layout of a checkout, so that its scripts work here too.
+# What all images have: a user, and the layout of a checkout, so that its scripts work here too.
 FROM ${JRE_IMAGE} AS runtime
 RUN echo 'registry:x:10001:10001:service registry:/nonexistent:/usr/sbin/nologin' >> /etc/passwd \
     && echo 'registry:x:10001:' >> /etc/group
@@ -33,6 +34,16 @@ COPY --from=build /src/registry-client/examples/target/dist/ registry-client/exa
 ENV EXAMPLE_NO_BUILD=1
 USER 10001:10001
 ENTRYPOINT ["/opt/registry/registry-client/examples/bin/example"]
+
+FROM runtime AS agent
+COPY registry-cli/bin/registryctl registry-cli/bin/registryctl
+COPY --from=build /src/registry-cli/target/dist/ registry-cli/target/dist/
+# The first call archives the classes, which a container may not write.
+RUN ln -s /opt/registry/registry-cli/bin/registryctl /usr/local/bin/registryctl \
+    && mkdir -p /etc/registry/agent && registryctl agent --config /etc/registry/agent --validate
+USER 10001:10001
+ENTRYPOINT ["registryctl", "agent"]
+CMD ["--config", "/etc/registry/agent"]
 
 FROM runtime AS node
 COPY cluster-config/docker/bin/ bin/

@@ -53,6 +53,7 @@ services:
   payment-1: *example
   payment-2: *example
   order: *example
+  agent: *example
 
   prometheus:
     depends_on: *after-secrets

@@ -29,7 +29,7 @@ class PackagesTest {
     @Test
     void removalStopsRegistrationsBeforeTheNodeAndAnUpgradeStopsNothing() throws Exception {
         assertThat(run("sh \"$PACKAGES/debian/prerm\" remove"))
-                .containsExactly("stop registered@*", "stop service-registry@*");
+                .containsExactly("stop registered@* service-registry-agent", "stop service-registry@*");
         assertThat(run("sh \"$PACKAGES/debian/prerm\" upgrade 2")).isEmpty();
     }
 
@@ -37,10 +37,10 @@ class PackagesTest {
     void aPurgeAloneDisablesTheUnitsOfThePackage() throws Exception {
         run("""
             mkdir -p etc/systemd/system/a.wants
-            for unit in service-registry@n1 registered@a other; do ln -s gone etc/systemd/system/a.wants/$unit.service; done
+            for unit in service-registry@n1 service-registry-agent registered@a other; do ln -s gone etc/systemd/system/a.wants/$unit.service; done
             """);
         String thenLinks = " >/dev/null; ls etc/systemd/system/a.wants";
-        assertThat(run("sh \"$PACKAGES/debian/postrm\" remove" + thenLinks)).hasSize(3);
+        assertThat(run("sh \"$PACKAGES/debian/postrm\" remove" + thenLinks)).hasSize(4);
         assertThat(run("sh \"$PACKAGES/debian/postrm\" purge" + thenLinks)).containsExactly("other.service");
     }
 
