@@ -165,6 +165,36 @@ audit:
   # At this size the file becomes FILE.1, in place of the former one.
   max-size: 64MB                # 16KB..1024GB
 
+# For clients of Eureka, under /eureka, /eureka/v2 and /v2. A token is the password in their URL.
+eureka:
+  enabled: false
+  # 0 means the HTTP port. A port of its own has the same host, TLS and limits; Eureka's is 8761.
+  port: 0                       # 0..65535
+  # The one namespace that these clients see.
+  namespace: default
+  # All servers of a Eureka cluster to replicate with, the same on every node, with commas between them:
+  # http://user:password@eureka-1:8761/eureka
+  peers: ""
+
+# For clients of Consul.
+consul:
+  enabled: false
+  # 0 means the HTTP port; Consul's is 8500.
+  port: 0                       # 0..65535
+  namespace: default
+  # The URL of a Consul agent to exchange catalogs with.
+  bridge: ""
+  # In answers, and in names of DNS.
+  datacenter: dc1
+
+# DNS over UDP and TCP. Its callers are anonymous.
+dns:
+  enabled: false
+  port: 8600                    # 1..65535
+  namespace: default
+  # Names are SERVICE.service.DOMAIN.
+  domain: consul
+
 # How long each step of stopping may take, one after the other.
 stop:
   # For the calls under way to end.

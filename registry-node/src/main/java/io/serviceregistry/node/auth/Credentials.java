@@ -1,7 +1,11 @@
 package io.serviceregistry.node.auth;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.serviceregistry.node.core.access.Identity;
 import io.serviceregistry.node.tls.ClientCertificate;
+import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +16,8 @@ public final class Credentials {
 
     /** In any letter case (RFC 9110, 11.1). */
     private static final String BEARER = "Bearer ";
+
+    private static final String BASIC = "Basic ";
 
     /** A bearer token, hashed once for all messages of a stream; {@code claims} is its name if it is one of the registry. */
     record Token(String text, String hash, Optional<String> claims) {
@@ -43,6 +49,32 @@ public final class Credentials {
         return new Credentials(
                 String.join(",", authorization).strip(),
                 session == null ? Optional.empty() : ClientCertificate.of(session));
+    }
+
+    /**
+     * Of a client of another system, which may not know bearer tokens. The user of Basic credentials means nothing.
+     *
+     * @param found a token that goes before the header; null or blank without
+     */
+    public static Credentials ofGuest(
+            @Nullable String found, Iterable<String> authorization, @Nullable SSLSession session) {
+        Optional<String> token = Optional.ofNullable(found)
+                .filter(text -> !text.isBlank())
+                .or(() -> findPassword(String.join(",", authorization).strip()));
+        return of(token.isPresent() ? List.of(BEARER + token.get()) : authorization, session);
+    }
+
+    private static Optional<String> findPassword(String authorization) {
+        if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+            return Optional.empty();
+        }
+        try {
+            String encoded = authorization.substring(BASIC.length()).strip();
+            String pair = new String(Base64.getDecoder().decode(encoded), UTF_8);
+            return Optional.of(pair.substring(pair.indexOf(':') + 1));
+        } catch (IllegalArgumentException notBase64) {
+            return Optional.empty();
+        }
     }
 
     private static Token read(String text) {

@@ -9,7 +9,6 @@ import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.http.BrowserRules;
 import io.serviceregistry.node.http.HttpRoutes;
-import io.serviceregistry.node.http.HttpServer;
 import io.serviceregistry.node.http.PacedAnswers;
 import io.serviceregistry.node.http.ProbeRoutes;
 import io.serviceregistry.node.http.prometheus.MetricsRoutes;
@@ -29,6 +28,7 @@ import io.serviceregistry.node.service.UseCases;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.tls.Tls;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -52,24 +52,24 @@ record NodeDoors(
     Stream<Door> all() {
         CallMeters calls = new CallMeters(metrics);
         List<BindableService> api = PublicApi.of(useCases, gate, cluster, consensus, threads.backups(), threads.rpc());
-        return Stream.concat(
-                Stream.of(new GrpcServer(
-                        Listener.forClients(config, tls, rooms),
-                        api.stream()
-                                .<BindableService>map(service -> new ObservedService(service, calls, clock))
-                                .toList(),
-                        config.limits(),
-                        gate,
-                        answers,
-                        threads.rpc())),
-                Listener.forHttp(config, tls, rooms).stream()
-                        .map(listener -> new HttpServer(listener, routes(api), config.limits(), calls)));
+        List<Door> doors = new ArrayList<>();
+        doors.add(new GrpcServer(
+                Listener.forClients(config, tls, rooms),
+                api.stream()
+                        .<BindableService>map(service -> new ObservedService(service, calls, clock))
+                        .toList(),
+                config.limits(),
+                gate,
+                answers,
+                threads.rpc()));
+        HttpPorts http = new HttpPorts(config, tls, rooms);
+        http.add(() -> routes(api));
+        doors.addAll(http.servers(List.of(new BrowserRules(cluster, tls.mode()), new PacedAnswers(answers)), calls));
+        return doors.stream();
     }
 
     private List<HttpRoutes> routes(List<BindableService> api) {
         return List.of(
-                new BrowserRules(cluster, tls.mode()),
-                new PacedAnswers(answers),
                 new ProbeRoutes(useCases.administration()::self),
                 new MetricsRoutes(useCases.administration(), metrics::scrape, threads.pages()),
                 new TargetRoutes(useCases.discovery(), threads.pages()),

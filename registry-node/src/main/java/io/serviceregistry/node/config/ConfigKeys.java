@@ -28,6 +28,8 @@ final class ConfigKeys {
             JwtConfig.ISSUER,
             JwtConfig.AUDIENCE,
             JwtConfig.KEYS,
+            EurekaConfig.PEERS,
+            ConsulConfig.BRIDGE,
             AuditConfig.FILE);
 
     /** The default of each key by its path. An empty default means that the key is required, unless it is among the optional. */
@@ -90,6 +92,19 @@ final class ConfigKeys {
         keys.put("budget.watches", "20000");
         keys.put(AuditConfig.FILE, "");
         keys.put("audit.max-size", "64MB");
+        keys.put("eureka.enabled", "false");
+        keys.put("eureka.port", "0");
+        keys.put("eureka.namespace", "default");
+        keys.put(EurekaConfig.PEERS, "");
+        keys.put("consul.enabled", "false");
+        keys.put("consul.port", "0");
+        keys.put("consul.namespace", "default");
+        keys.put(ConsulConfig.BRIDGE, "");
+        keys.put(ConsulConfig.DATACENTER, "dc1");
+        keys.put("dns.enabled", "false");
+        keys.put("dns.port", "8600");
+        keys.put("dns.namespace", "default");
+        keys.put(DnsConfig.DOMAIN, "consul");
         keys.put("stop.drain", "5s");
         keys.put("stop.leadership", "3s");
         keys.put("stop.close", "10s");

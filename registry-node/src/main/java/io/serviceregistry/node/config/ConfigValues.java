@@ -3,6 +3,7 @@ package io.serviceregistry.node.config;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -61,6 +62,14 @@ final class ConfigValues {
 
     long size(String key) {
         return SizeText.parse(key, text(key));
+    }
+
+    boolean flag(String key) {
+        return switch (text(key).toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on", "1" -> true;
+            case "false", "no", "off", "0" -> false;
+            default -> throw new ConfigException(key, text(key), "true or false");
+        };
     }
 
     int number(String key) {

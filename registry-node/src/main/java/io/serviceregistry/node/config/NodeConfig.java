@@ -24,6 +24,9 @@ public record NodeConfig(
         AuthConfig auth,
         BudgetConfig budget,
         AuditConfig audit,
+        EurekaConfig eureka,
+        ConsulConfig consul,
+        DnsConfig dns,
         StopConfig stop,
         LogConfig log,
         List<String> misreadNames) {
@@ -32,6 +35,12 @@ public record NodeConfig(
         if (cluster.find(node.id()).isEmpty()) {
             List<String> ids = cluster.members().stream().map(Member::id).toList();
             throw new ConfigException("node.id", node.id(), "one of the cluster.members " + ids);
+        }
+        boolean hasHttp = cluster.find(node.id()).flatMap(Member::http).isPresent();
+        for (DoorConfig door : List.of(eureka.door(), consul.door())) {
+            if (door.enabled() && !door.hasOwnPort() && !hasHttp) {
+                throw new ConfigException(door.portKey(), 0, "a port, since this node has no address for http");
+            }
         }
     }
 
@@ -72,6 +81,12 @@ public record NodeConfig(
         if (auth.closed() && tls.mode().takesPlaintext()) {
             warnings.add(
                     "auth.mode is closed, but tls.mode is not required: whoever reaches the ports peer and raft needs no rights");
+        }
+        if (!eureka.door().enabled() && !eureka.peers().isEmpty()) {
+            warnings.add("eureka.peers is set, but eureka.enabled is false: nothing is replicated");
+        }
+        if (!consul.door().enabled() && consul.bridge().isPresent()) {
+            warnings.add("consul.bridge is set, but consul.enabled is false: nothing is copied");
         }
         return warnings;
     }

@@ -205,6 +205,9 @@ public final class NodeConfigLoader {
                         values.number("budget.renewals"),
                         values.number("budget.watches")),
                 AuditConfig.read(values, dataDir),
+                EurekaConfig.read(values),
+                ConsulConfig.read(values),
+                DnsConfig.read(values),
                 new StopConfig(
                         values.duration("stop.drain"),
                         values.duration("stop.leadership"),

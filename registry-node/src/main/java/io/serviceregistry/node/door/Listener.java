@@ -1,6 +1,7 @@
 package io.serviceregistry.node.door;
 
 import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.config.DoorConfig;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.connection.ConnectionRoom;
@@ -25,6 +26,12 @@ public record Listener(String key, InetSocketAddress address, Tls tls, Connectio
     /** For the clients of a node by HTTP, if it takes any. */
     public static Optional<Listener> forHttp(NodeConfig config, Tls tls, Rooms rooms) {
         return config.self().http().map(http -> of(config, tls, rooms.clients(), "http", http));
+    }
+
+    /** For the clients of a door with a port of its own, on the host at which the node takes its other clients. */
+    public static Listener forDoor(NodeConfig config, DoorConfig door, Tls tls, Rooms rooms) {
+        Address bound = config.bind(config.self().http().orElse(config.self().grpc()));
+        return new Listener(door.portKey(), new InetSocketAddress(bound.host(), door.port()), tls, rooms.clients());
     }
 
     /** For the other nodes. */

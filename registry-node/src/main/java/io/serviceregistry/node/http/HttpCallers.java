@@ -6,6 +6,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.serviceregistry.node.auth.Credentials;
 import io.serviceregistry.node.service.Caller;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +19,24 @@ public final class HttpCallers {
 
     /** The caller of a request. */
     public static Caller of(ServiceRequestContext request) {
-        return new Caller(
-                request.remoteAddress().getAddress().getHostAddress(),
-                BUDGET,
-                Credentials.of(request.request().headers().getAll(HttpHeaderNames.AUTHORIZATION), session(request)));
+        return caller(request, Credentials.of(authorization(request), session(request)));
+    }
+
+    /**
+     * The caller at a door for the clients of another system, whose token may be the password of Basic credentials.
+     *
+     * @param found a token from where the door's protocol has it, which goes before the header; null or blank without
+     */
+    public static Caller ofGuest(ServiceRequestContext request, @Nullable String found) {
+        return caller(request, Credentials.ofGuest(found, authorization(request), session(request)));
+    }
+
+    private static Caller caller(ServiceRequestContext request, Credentials credentials) {
+        return new Caller(request.remoteAddress().getAddress().getHostAddress(), BUDGET, credentials);
+    }
+
+    private static List<String> authorization(ServiceRequestContext request) {
+        return request.request().headers().getAll(HttpHeaderNames.AUTHORIZATION);
     }
 
     /** From the connection itself: behind {@link HttpTls} the library takes it for plaintext. */

@@ -1,0 +1,28 @@
+package io.serviceregistry.node.config;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The section {@code consul}.
+ *
+ * @param bridge the Consul agent with which catalogs are exchanged
+ * @param datacenter in small letters; also a label of names in DNS
+ */
+public record ConsulConfig(DoorConfig door, Optional<ServerUrl> bridge, String datacenter) {
+    static final String BRIDGE = "consul.bridge";
+    static final String DATACENTER = "consul.datacenter";
+
+    public ConsulConfig {
+        if (!datacenter.matches(DnsConfig.LABEL)) {
+            throw new ConfigException(DATACENTER, datacenter, "1 to 63 of a-z 0-9 _ -");
+        }
+    }
+
+    static ConsulConfig read(ConfigValues values) {
+        return new ConsulConfig(
+                DoorConfig.read("consul", values),
+                Optional.of(values.text(BRIDGE)).filter(url -> !url.isEmpty()).map(url -> ServerUrl.parse(BRIDGE, url)),
+                values.text(DATACENTER).toLowerCase(Locale.ROOT));
+    }
+}

@@ -1,0 +1,32 @@
+package io.serviceregistry.node.config;
+
+/**
+ * What is set for each door that speaks the protocol of another system.
+ *
+ * @param name of its section
+ * @param port its own; 0 for the HTTP port
+ * @param namespace the one that its callers see: their protocols know none
+ */
+public record DoorConfig(String name, boolean enabled, int port, String namespace) {
+    static final int MAX_PORT = 65_535;
+
+    public DoorConfig {
+        Range.check(name + ".port", port, 0, MAX_PORT);
+        if (!namespace.matches("[A-Za-z0-9._-]{1,255}")) {
+            throw new ConfigException(name + ".namespace", namespace, "1 to 255 of A-Z a-z 0-9 . _ -");
+        }
+    }
+
+    static DoorConfig read(String name, ConfigValues values) {
+        return new DoorConfig(
+                name, values.flag(name + ".enabled"), values.number(name + ".port"), values.text(name + ".namespace"));
+    }
+
+    public boolean hasOwnPort() {
+        return port != 0;
+    }
+
+    public String portKey() {
+        return name + ".port";
+    }
+}
