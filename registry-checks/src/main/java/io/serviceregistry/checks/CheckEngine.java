@@ -4,10 +4,12 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs checks: thousands on a few threads, since none waits for a service. All methods are for any thread.
@@ -16,6 +18,9 @@ import java.util.function.Consumer;
  * service, and is the same for the same finding: a check is no way to read what only the checker can reach.
  */
 public final class CheckEngine implements AutoCloseable {
+    /** Each holds a socket. Further probes wait, one for each check, and their time-out begins when they do. */
+    public static final int MAX_UNDER_WAY = 2_048;
+
     private static final int MAX_THREADS = 4; // only handshakes of TLS need more than one
 
     private final EventLoopGroup loops;
@@ -24,13 +29,18 @@ public final class CheckEngine implements AutoCloseable {
     private final Timetable timetable;
 
     /** Makes an engine whose threads are daemons, and have names that begin with {@code name}. */
-    @SuppressWarnings("deprecation") // a node that is embedded in Spring Boot 3 runs on its Netty 4.1
     public CheckEngine(String name, AddressRule rule) {
+        this(name, rule, MAX_UNDER_WAY);
+    }
+
+    /** The same for a process that can spare only so many sockets. */
+    @SuppressWarnings("deprecation") // a node that is embedded in Spring Boot 3 runs on its Netty 4.1
+    public CheckEngine(String name, AddressRule rule, int maxUnderWay) {
         int threads = Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors());
         loops = new NioEventLoopGroup(threads, new DefaultThreadFactory(name, true));
         lookups = new Lookups(new DefaultThreadFactory(name + "-names", true));
         dialler = new Dialler(loops, lookups, rule);
-        timetable = new Timetable(loops.next(), System::nanoTime, new SplittableRandom());
+        timetable = new Timetable(loops.next(), System::nanoTime, new SplittableRandom(), maxUnderWay);
     }
 
     /** Passes when the port takes a connection. Sends nothing, not even a handshake of TLS. */
@@ -45,7 +55,13 @@ public final class CheckEngine implements AutoCloseable {
 
     /** Passes when {@code grpc.health.v1.Health} says that the service is serving; an empty name means the whole server. */
     public Prober grpc(Target target, String service) {
-        return () -> dialler.dial(target, (channel, finding) -> new GrpcProbe(service, finding).ask(channel, target));
+        return grpc(target, service, Map.of());
+    }
+
+    /** The same with metadata; {@code Host} replaces the authority. */
+    public Prober grpc(Target target, String service, Map<String, String> headers) {
+        return () -> dialler.dial(
+                target, (channel, finding) -> new GrpcProbe(service, headers, finding).ask(channel, target));
     }
 
     /**
@@ -59,9 +75,13 @@ public final class CheckEngine implements AutoCloseable {
         return RunningCheck.start(timetable, prober, schedule, initial, listener);
     }
 
-    /** Probes once. Fails only if there was no room to try. Cancel it to give up. */
-    public CompletableFuture<Finding> once(Prober prober, Duration timeout) {
-        return timetable.probe(prober, timeout);
+    /**
+     * Probes once. Fails only if there was no room to try. Cancel it to give up.
+     *
+     * @param last what was found before, if known: a probe that is likely to hang lets others go first
+     */
+    public CompletableFuture<Finding> once(Prober prober, Duration timeout, @Nullable Finding last) {
+        return timetable.probe(prober, timeout, last);
     }
 
     /** Ends all checks and cancels their probes, without waiting for that. */

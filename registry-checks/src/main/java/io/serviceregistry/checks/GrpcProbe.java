@@ -21,6 +21,8 @@ import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import io.netty.handler.codec.http2.Http2StreamFrame;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -36,11 +38,13 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     private static final int MAX_ANSWER_BYTES = 1_024; // it has seven
 
     private final String service;
+    private final Map<String, String> metadata;
     private final CompletableFuture<Finding> finding;
     private final ByteBuffer answer = ByteBuffer.allocate(MAX_ANSWER_BYTES);
 
-    GrpcProbe(String service, CompletableFuture<Finding> finding) {
+    GrpcProbe(String service, Map<String, String> metadata, CompletableFuture<Finding> finding) {
         this.service = service;
+        this.metadata = metadata;
         this.finding = finding;
     }
 
@@ -66,14 +70,17 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     private void send(Channel stream, Target target) {
         byte[] request = StringValue.of(service).toByteArray();
         stream.pipeline().addLast(this, new BrokenOff(finding));
-        stream.write(new DefaultHttp2HeadersFrame(new DefaultHttp2Headers()
+        Http2Headers headers = new DefaultHttp2Headers()
                 .method("POST")
                 .scheme(target.tls() ? "https" : "http")
                 .authority(target.authority())
                 .path("/grpc.health.v1.Health/Check")
                 .set("content-type", "application/grpc")
                 .set("te", "trailers")
-                .set("user-agent", HttpProbe.USER_AGENT)));
+                .set("user-agent", HttpProbe.USER_AGENT);
+        metadata.forEach((name, value) ->
+                headers.set(name.equalsIgnoreCase("Host") ? ":authority" : name.toLowerCase(Locale.ROOT), value));
+        stream.write(new DefaultHttp2HeadersFrame(headers));
         stream.writeAndFlush(new DefaultHttp2DataFrame(
                 stream.alloc()
                         .buffer()

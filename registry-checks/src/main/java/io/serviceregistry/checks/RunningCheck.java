@@ -20,6 +20,7 @@ public final class RunningCheck implements AutoCloseable {
     /** Findings in a row that speak against {@link #critical}. */
     private int dissent;
 
+    private @Nullable Finding last;
     private boolean first = true;
     /** The wait for the next probe, or the probe. */
     private @Nullable Future<?> pending;
@@ -60,12 +61,13 @@ public final class RunningCheck implements AutoCloseable {
     private void probe() {
         long nextNanos = timetable.nextTurnNanos(schedule.interval(), first);
         first = false;
-        CompletableFuture<Finding> probe = timetable.probe(prober, schedule.timeout());
+        CompletableFuture<Finding> probe = timetable.probe(prober, schedule.timeout(), last);
         pending = probe;
         var unused = probe.whenComplete((finding, failure) -> {
             if (closed || probe.isCancelled()) {
                 return;
             }
+            last = finding;
             probeAt(nextNanos);
             if (finding != null && holds(finding)) {
                 tell(finding);

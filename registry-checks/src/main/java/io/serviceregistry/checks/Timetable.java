@@ -16,6 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * When probes begin and end: spread over their interval, not too many at once, none beyond its time-out.
@@ -24,9 +25,6 @@ import java.util.random.RandomGenerator;
  * other threads.
  */
 final class Timetable implements Executor {
-    /** Each holds a socket. Further probes wait, one for each check, and their time-out begins when they do. */
-    static final int MAX_UNDER_WAY = 2_048;
-
     private static final long START_GAP_NANOS = Duration.ofMillis(5).toNanos();
     /** A timer that is so late tells of a pause or an overload of this process. */
     private static final long LATE_NANOS = Duration.ofMillis(250).toNanos();
@@ -36,15 +34,20 @@ final class Timetable implements Executor {
     private final ScheduledExecutorService thread;
     private final LongSupplier nanos;
     private final RandomGenerator random;
+    private final int maxUnderWay;
     private final Set<Turn> waiting = new LinkedHashSet<>();
+    /** Those that hung last time. They get half of the places, so that thousands of them hold up no other check. */
+    private final Set<Turn> waitingToHang = new LinkedHashSet<>();
+
     private final Set<Turn> underWay = new HashSet<>();
     private long nextStartNanos;
     private boolean closed;
 
-    Timetable(ScheduledExecutorService thread, LongSupplier nanos, RandomGenerator random) {
+    Timetable(ScheduledExecutorService thread, LongSupplier nanos, RandomGenerator random, int maxUnderWay) {
         this.thread = thread;
         this.nanos = nanos;
         this.random = random;
+        this.maxUnderWay = maxUnderWay;
         this.nextStartNanos = nanos.getAsLong();
     }
 
@@ -68,8 +71,8 @@ final class Timetable implements Executor {
         return thread.schedule(task, dueNanos - nanos.getAsLong(), TimeUnit.NANOSECONDS);
     }
 
-    CompletableFuture<Finding> probe(Prober prober, Duration timeout) {
-        Turn turn = new Turn(prober, timeout);
+    CompletableFuture<Finding> probe(Prober prober, Duration timeout, @Nullable Finding last) {
+        Turn turn = new Turn(prober, timeout, timedOut(timeout).equals(last) ? waitingToHang : waiting);
         try {
             thread.execute(turn::queue);
         } catch (RejectedExecutionException e) {
@@ -91,14 +94,24 @@ final class Timetable implements Executor {
         execute(() -> {
             closed = true;
             List.copyOf(waiting).forEach(Turn::end);
+            List.copyOf(waitingToHang).forEach(Turn::end);
             List.copyOf(underWay).forEach(Turn::end);
         });
     }
 
     private void beginNext() {
-        if (!closed && underWay.size() < MAX_UNDER_WAY && !waiting.isEmpty()) {
-            waiting.iterator().next().begin();
+        if (closed) {
+            return;
         }
+        if (underWay.size() < maxUnderWay && !waiting.isEmpty()) {
+            waiting.iterator().next().begin();
+        } else if (underWay.size() < maxUnderWay / 2 && !waitingToHang.isEmpty()) {
+            waitingToHang.iterator().next().begin();
+        }
+    }
+
+    private static Finding timedOut(Duration timeout) {
+        return Finding.critical("no answer within " + timeout.toMillis() + " ms");
     }
 
     /** One probe: waits, is under way, ends. */
@@ -107,10 +120,12 @@ final class Timetable implements Executor {
         private final List<Future<?>> held = new ArrayList<>();
         private final Prober prober;
         private final Duration timeout;
+        private final Set<Turn> line;
 
-        Turn(Prober prober, Duration timeout) {
+        Turn(Prober prober, Duration timeout, Set<Turn> line) {
             this.prober = prober;
             this.timeout = timeout;
+            this.line = line;
         }
 
         void queue() {
@@ -118,13 +133,13 @@ final class Timetable implements Executor {
                 end();
                 return;
             }
-            waiting.add(this);
+            line.add(this);
             var unused = finding.whenCompleteAsync((found, failure) -> end(), Timetable.this);
             beginNext();
         }
 
         void begin() {
-            waiting.remove(this);
+            line.remove(this);
             underWay.add(this);
             try {
                 CompletableFuture<Finding> probe = prober.probe();
@@ -151,7 +166,7 @@ final class Timetable implements Executor {
                 if (forgiving && nanos.getAsLong() - dueNanos > LATE_NANOS) {
                     awaitTimeout(false);
                 } else {
-                    finding.complete(Finding.critical("no answer within " + timeout.toMillis() + " ms"));
+                    finding.complete(timedOut(timeout));
                 }
             }));
         }
@@ -169,7 +184,7 @@ final class Timetable implements Executor {
         void end() {
             finding.cancel(false);
             held.forEach(future -> future.cancel(false));
-            waiting.remove(this);
+            line.remove(this);
             underWay.remove(this);
             beginNext();
         }

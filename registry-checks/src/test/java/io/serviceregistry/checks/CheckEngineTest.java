@@ -3,7 +3,11 @@ package io.serviceregistry.checks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -105,7 +110,7 @@ class CheckEngineTest {
     @Test
     void aProbeThatIsGivenUpClosesItsConnection() throws IOException {
         for (Prober prober : List.of(engine.http(target(), HttpQuestion.get("")), engine.grpc(target(), ""))) {
-            CompletableFuture<Finding> finding = engine.once(prober, PATIENCE.multipliedBy(2));
+            CompletableFuture<Finding> finding = engine.once(prober, PATIENCE.multipliedBy(2), null);
             try (Socket connection = accept()) {
                 assertThat(connection.getInputStream().read()).isPositive();
                 finding.cancel(false);
@@ -147,10 +152,21 @@ class CheckEngineTest {
             builder.sslContext(GrpcSslContexts.configure(SslContextBuilder.forServer(selfSigned()))
                     .build());
         }
+        AtomicReference<String> heard = new AtomicReference<>("");
+        builder.intercept(new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                heard.set(call.getAuthority() + ' ' + headers);
+                return next.startCall(call, headers);
+            }
+        });
         Server grpc = builder.addService(health.getHealthService()).build().start();
         try {
             Target target = target(grpc.getPort(), tls, true);
-            assertThat(find(engine.grpc(target, ""))).isEqualTo(Finding.passing("gRPC SERVING"));
+            assertThat(find(engine.grpc(target, "", Map.of("X-Key", "k", "Host", "shop"))))
+                    .isEqualTo(Finding.passing("gRPC SERVING"));
+            assertThat(heard.get()).startsWith("shop ").contains("x-key=k");
             assertThat(find(engine.grpc(target, "payments"))).isEqualTo(Finding.critical("gRPC NOT_SERVING"));
             assertThat(find(engine.grpc(target, "orders"))).isEqualTo(Finding.critical("gRPC NOT_FOUND"));
             if (tls) {
@@ -180,7 +196,7 @@ class CheckEngineTest {
     }
 
     private Finding find(Prober prober) {
-        return engine.once(prober, PATIENCE).join();
+        return engine.once(prober, PATIENCE, null).join();
     }
 
     private Finding answered(HttpQuestion question, String answer) throws IOException {
@@ -188,7 +204,7 @@ class CheckEngineTest {
     }
 
     private Finding answered(Target target, HttpQuestion question, String answer) throws IOException {
-        CompletableFuture<Finding> finding = engine.once(engine.http(target, question), PATIENCE);
+        CompletableFuture<Finding> finding = engine.once(engine.http(target, question), PATIENCE, null);
         try (Socket connection = accept()) {
             new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8))
                     .lines()

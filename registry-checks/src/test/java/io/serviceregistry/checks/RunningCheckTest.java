@@ -24,7 +24,8 @@ class RunningCheckTest {
 
     private long nowNanos;
     private final EmbeddedChannel thread = new EmbeddedChannel();
-    private final Timetable timetable = new Timetable(thread.eventLoop(), () -> nowNanos, new SplittableRandom(1));
+    private final Timetable timetable =
+            new Timetable(thread.eventLoop(), () -> nowNanos, new SplittableRandom(1), CheckEngine.MAX_UNDER_WAY);
     private final List<Finding> told = new ArrayList<>();
     private final List<CompletableFuture<Finding>> hanging = new ArrayList<>();
 
@@ -74,18 +75,29 @@ class RunningCheckTest {
 
     @Test
     void probesBeyondTheLimitWaitAndThenHaveAllTheirTime() {
-        var findings = IntStream.rangeClosed(0, Timetable.MAX_UNDER_WAY)
-                .mapToObj(i -> timetable.probe(this::hang, TIMEOUT))
+        var findings = IntStream.rangeClosed(0, CheckEngine.MAX_UNDER_WAY)
+                .mapToObj(i -> timetable.probe(this::hang, TIMEOUT, null))
                 .toList();
         jump(Duration.ZERO);
-        assertThat(hanging).hasSize(Timetable.MAX_UNDER_WAY);
+        assertThat(hanging).hasSize(CheckEngine.MAX_UNDER_WAY);
         pass(TIMEOUT.plusSeconds(1));
         assertThat(hanging).hasSameSizeAs(findings);
-        assertThat(findings.get(Timetable.MAX_UNDER_WAY)).isNotDone();
+        assertThat(findings.get(CheckEngine.MAX_UNDER_WAY)).isNotDone();
 
         timetable.close();
         jump(Duration.ZERO);
         assertThat(hanging).allMatch(CompletableFuture::isCancelled);
+    }
+
+    @Test
+    void thousandsThatHungBeforeHoldUpNoOtherCheck() {
+        for (int i = 0; i < 2 * CheckEngine.MAX_UNDER_WAY; i++) {
+            var unused = timetable.probe(this::hang, TIMEOUT, Finding.critical("no answer within 2000 ms"));
+        }
+        start(finding(GOOD), Health.PASSING);
+        assertThat(told).containsExactly(GOOD);
+        pass(TIMEOUT.multipliedBy(4));
+        assertThat(hanging).hasSize(2 * CheckEngine.MAX_UNDER_WAY);
     }
 
     @Test
