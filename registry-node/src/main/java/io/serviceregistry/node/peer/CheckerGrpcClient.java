@@ -1,0 +1,57 @@
+package io.serviceregistry.node.peer;
+
+import io.serviceregistry.checks.Finding;
+import io.serviceregistry.node.checks.CheckerPeers;
+import io.serviceregistry.node.checks.Pulse;
+import io.serviceregistry.node.config.Cluster;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.Tls;
+import io.serviceregistry.proto.peer.v1.CheckerServiceGrpc;
+import io.serviceregistry.proto.peer.v1.PulseRequest;
+import io.serviceregistry.proto.peer.v1.SecondOpinionRequest;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The other nodes as checkers, on connections of its own: hundreds of probes that hang must not take the streams of writes. */
+public final class CheckerGrpcClient implements CheckerPeers {
+    private final PeerGrpcClient links;
+
+    /** Connects with the first call. */
+    public CheckerGrpcClient(Cluster cluster, String nodeId, Tls tls, Clock clock) {
+        this.links = PeerGrpcClient.of(cluster, nodeId, tls, clock);
+    }
+
+    @Override
+    public CompletableFuture<Pulse> pulse(String nodeId, Duration timeout) {
+        PulseRequest request =
+                PulseRequest.newBuilder().setOrigin(links.origin()).build();
+        return links.call(nodeId, CheckerServiceGrpc.getPulseMethod(), request, timeout)
+                .thenApply(
+                        pulse -> new Pulse(pulse.getServing(), pulse.getZone(), Set.copyOf(pulse.getAddressesList())));
+    }
+
+    @Override
+    public CompletableFuture<Finding> secondOpinion(String nodeId, InstanceKey key, long check, Duration timeout) {
+        SecondOpinionRequest.Builder request =
+                SecondOpinionRequest.newBuilder().setOrigin(links.origin()).setCheck(check);
+        request.getKeyBuilder()
+                .setNamespace(key.service().namespace())
+                .setService(key.service().service())
+                .setInstanceId(key.instanceId());
+        return links.call(nodeId, CheckerServiceGrpc.getSecondOpinionMethod(), request.build(), timeout)
+                .thenApply(found -> switch (found.getStatus()) {
+                    case CHECK_STATUS_PASSING -> Finding.passing(found.getOutput());
+                    case CHECK_STATUS_WARNING -> Finding.warning(found.getOutput());
+                    case CHECK_STATUS_CRITICAL -> Finding.critical(found.getOutput());
+                    default ->
+                        throw new IllegalArgumentException("status: " + found.getStatusValue() + " (expected: 1..3)");
+                });
+    }
+
+    @Override
+    public void close() {
+        links.close();
+    }
+}
