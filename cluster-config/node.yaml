@@ -34,6 +34,8 @@ node:
   data-dir: data/n1
   # Where it listens. Empty: at the hosts of its addresses above. 0.0.0.0: everywhere, as in a container.
   bind-host: ""
+  # Where it stands, such as eu-1a. A node of another zone, if one serves, confirms the checks that this one finds critical.
+  zone: ""
 
 raft:
   # A node that hears nothing from a leader stands for election after a time between these two. Shorter finds a dead
@@ -164,6 +166,14 @@ audit:
   file: ""
   # At this size the file becomes FILE.1, in place of the former one.
   max-size: 64MB                # 16KB..1024GB
+
+# The probes that nodes run. Whoever may register an instance can have them send a request to its endpoints.
+checks:
+  # What is probed only if named here, with commas between; the same on every node. A check of such an address is critical otherwise.
+  #   loopback     127.0.0.0/8, ::1, 0.0.0.0 and ::
+  #   link-local   169.254.0.0/16, fe80::/10, and other well-known metadata addresses of clouds
+  #   nodes        the ports of this cluster's nodes, on their machines
+  allow: ""
 
 # For clients of Eureka, under /eureka, /eureka/v2 and /v2. A token is the password in their URL.
 eureka:

@@ -396,6 +396,27 @@ class ArchitectureTest {
             .allowEmptyShould(true);
 
     @ArchTest
+    static final ArchRule checksReportThroughThePortsOnly = noClasses()
+            .that()
+            .resideInAPackage(NODE + "checks..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    NODE + "codec..",
+                    NODE + "door..",
+                    NODE + "http..",
+                    NODE + "metrics..",
+                    NODE + "raft..",
+                    NODE + "rpc..");
+
+    @ArchTest
+    static final ArchRule aNodeRunsNoCommands = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(ProcessBuilder.class, Process.class)
+            .because("whoever may register a check must not get to run programs on a node");
+
+    @ArchTest
     static final ArchRule useCasesKnowNoTransportAndNoAdapter = noClasses()
             .that()
             .resideInAPackage(NODE + "service..")

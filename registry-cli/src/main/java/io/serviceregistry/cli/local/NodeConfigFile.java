@@ -17,7 +17,8 @@ final class NodeConfigFile {
                 ? "auth:\n  mode: closed\n  operators: "
                         + quoted(new LocalOperator(folder.certs()).operators().toString()) + '\n'
                 : "";
-        Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls + auth);
+        String checks = "checks:\n  allow: loopback\n"; // its services run on this machine too
+        Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls + auth + checks);
     }
 
     /** The configuration of one node: the cluster as all nodes know it, then the node itself. */

@@ -165,6 +165,8 @@ public final class EmbeddedRegistry implements AutoCloseable {
             raft:
               election-timeout-min: 150ms
               election-timeout-max: 300ms
+            checks:
+              allow: loopback
             stop:
               drain: 1s
             """.formatted(

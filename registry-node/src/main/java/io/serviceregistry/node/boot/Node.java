@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.agreement.Divergence;
 import io.serviceregistry.node.agreement.Quarantine;
 import io.serviceregistry.node.auth.Auth;
+import io.serviceregistry.node.checks.ClusterChecks;
 import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
@@ -30,6 +31,8 @@ import io.serviceregistry.node.membership.Phase;
 import io.serviceregistry.node.membership.Removal;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.peer.AddressGrpcClient;
+import io.serviceregistry.node.peer.CheckerGrpcClient;
+import io.serviceregistry.node.peer.CheckerGrpcService;
 import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.PeerGrpcClient;
@@ -111,6 +114,7 @@ public final class Node {
     private final Removal removal;
     private final PeerGrpcClient peers;
     private final Replica replica;
+    private final ClusterChecks checks;
     private final Quarantine quarantine;
     private final NodeSelf self;
     private final ClusterDiary diary;
@@ -175,6 +179,15 @@ public final class Node {
         this.peers = PeerGrpcClient.of(roster, config.node().id(), tls, clock);
         this.replica = new Replica(
                 settings, state, parts.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads);
+        this.checks = new ClusterChecks(
+                config,
+                roster,
+                replica,
+                new CheckerGrpcClient(roster, config.node().id(), tls, clock),
+                parts::reach,
+                clock,
+                threads.checks());
+        state.tell(checks);
         this.self = new NodeSelf(
                 Version.CURRENT,
                 parts.supportedLevel(),
@@ -191,6 +204,7 @@ public final class Node {
         meters.bindRooms(rooms);
         meters.bindRaft(raft, views);
         meters.bindReplica(replica);
+        meters.bindChecks(checks.counts());
         ReadConsistency reads =
                 new ReadConsistency(parts.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
         meters.bindReads(reads, replica.barrier());
@@ -209,6 +223,7 @@ public final class Node {
                                 replica.readIndexes()::readIndex,
                                 state.notes()::at,
                                 self::status),
+                        new CheckerGrpcService(roster, checks),
                         new MembershipGrpcService(
                                 roster.id(),
                                 membership,
@@ -424,6 +439,7 @@ public final class Node {
         quarantine.act();
         replica.state().watches().tick();
         diary.tick();
+        checks.tick();
         threads.completions().execute(answers::tick);
         sayWhetherServing();
         var unused = replica.barrier()
@@ -480,6 +496,7 @@ public final class Node {
         replica.writes().stop();
         proposing = false;
         diskWatch.stop();
+        checks.close();
         for (Door door : doors) {
             door.close(TO_CLOSE);
         }

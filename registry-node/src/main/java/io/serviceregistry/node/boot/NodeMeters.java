@@ -1,10 +1,12 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.auth.Auth;
+import io.serviceregistry.node.checks.CheckCounts;
 import io.serviceregistry.node.connection.ConnectionRoom;
 import io.serviceregistry.node.connection.Limit;
 import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.lease.RenewalBatcher;
 import io.serviceregistry.node.metrics.Metric;
@@ -97,6 +99,17 @@ final class NodeMeters {
                         "limit",
                         limit.label());
             }
+        }
+    }
+
+    void bindChecks(CheckCounts counts) {
+        for (CheckStatus status : CheckStatus.values()) {
+            metrics.gauge(Metric.CHECKS, counts.checks(status)::sum, "status", tag(status));
+        }
+        metrics.gauge(Metric.CHECKS_OWNED, counts.owned()::sum);
+        metrics.counter(Metric.CHECK_PROBES, counts.probes()::sum);
+        for (CheckCounts.Opinion opinion : CheckCounts.Opinion.values()) {
+            metrics.counter(Metric.CHECK_OPINIONS, counts.opinions(opinion)::sum, "outcome", tag(opinion));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.checks.AddressRule;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.core.model.FeatureLevel;
@@ -37,6 +38,11 @@ interface NodeParts {
     /** What its ports take. */
     default Rooms rooms(NodeConfig config, Clock clock) {
         return Rooms.of(config, clock);
+    }
+
+    /** What its probes reach. */
+    default AddressRule reach(AddressRule configured) {
+        return configured;
     }
 
     /** What the write path proposes to. */

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param rpc where calls of clients begin
  * @param watchMarks keeps the watches in order; one thread
  * @param watchFanout sends them what they wait for
+ * @param checks decides which checks this node runs, and what it reports of them
  * @param snapshot writes one snapshot at a time
  * @param disk does what may block for as long as the disk does
  * @param requests asks Ratis for what it does under its lock, and waits for that as long as the disk does; refuses what it has
@@ -40,6 +41,7 @@ record NodeThreads(
         ExecutorService rpc,
         ExecutorService watchMarks,
         ExecutorService watchFanout,
+        ExecutorService checks,
         ExecutorService snapshot,
         ExecutorService disk,
         ExecutorService requests,
@@ -71,6 +73,7 @@ record NodeThreads(
                 pool(named(nodeId + "-rpc")),
                 Executors.newSingleThreadExecutor(named(nodeId + "-watch-marks")),
                 pool(named(nodeId + "-watch-fanout")),
+                checks(named(nodeId + "-checks")),
                 Executors.newSingleThreadExecutor(named(nodeId + "-snapshot")),
                 Executors.newSingleThreadExecutor(named(nodeId + "-disk")),
                 one(named(nodeId + "-requests"), MAX_WAITING_REQUESTS),
@@ -93,6 +96,18 @@ record NodeThreads(
 
     private static ExecutorService one(ThreadFactory factory, int maxWaiting) {
         return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(maxWaiting), factory);
+    }
+
+    private static ExecutorService checks(ThreadFactory factory) {
+        // The queue is bounded by the probes under way, some of which end after the node.
+        return new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                factory,
+                new ThreadPoolExecutor.DiscardPolicy());
     }
 
     private static ExecutorService backups(ThreadFactory factory) {
@@ -120,6 +135,7 @@ record NodeThreads(
         rpc.shutdownNow();
         watchMarks.shutdownNow();
         watchFanout.shutdownNow();
+        checks.shutdownNow();
         snapshot.shutdownNow();
         disk.shutdownNow();
         requests.shutdownNow();

@@ -20,6 +20,8 @@ final class ConfigKeys {
 
     private static final Set<String> OPTIONAL = Set.of(
             BIND_HOST,
+            SelfConfig.ZONE,
+            ChecksConfig.ALLOW,
             TlsConfig.CERT,
             TlsConfig.KEY,
             TlsConfig.CA,
@@ -44,6 +46,7 @@ final class ConfigKeys {
         keys.put("node.id", REQUIRED);
         keys.put("node.data-dir", REQUIRED);
         keys.put(BIND_HOST, "");
+        keys.put(SelfConfig.ZONE, "");
         keys.put("raft.election-timeout-min", "500ms");
         keys.put("raft.election-timeout-max", "1000ms");
         keys.put("raft.request-timeout", "2s");
@@ -92,6 +95,7 @@ final class ConfigKeys {
         keys.put("budget.watches", "20000");
         keys.put(AuditConfig.FILE, "");
         keys.put("audit.max-size", "64MB");
+        keys.put(ChecksConfig.ALLOW, "");
         keys.put("eureka.enabled", "false");
         keys.put("eureka.port", "0");
         keys.put("eureka.namespace", "default");

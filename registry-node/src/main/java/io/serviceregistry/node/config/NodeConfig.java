@@ -24,6 +24,7 @@ public record NodeConfig(
         AuthConfig auth,
         BudgetConfig budget,
         AuditConfig audit,
+        ChecksConfig checks,
         EurekaConfig eureka,
         ConsulConfig consul,
         DnsConfig dns,

@@ -159,7 +159,11 @@ public final class NodeConfigLoader {
         Path dataDir = values.directory("node.data-dir");
         return new NodeConfig(
                 new ClusterConfig(clusterId, members == null ? List.of() : members),
-                new SelfConfig(values.text("node.id"), dataDir, values.text(ConfigKeys.BIND_HOST)),
+                new SelfConfig(
+                        values.text("node.id"),
+                        dataDir,
+                        values.text(ConfigKeys.BIND_HOST),
+                        values.text(SelfConfig.ZONE)),
                 new RaftConfig(
                         values.duration("raft.election-timeout-min"),
                         values.duration("raft.election-timeout-max"),
@@ -205,6 +209,7 @@ public final class NodeConfigLoader {
                         values.number("budget.renewals"),
                         values.number("budget.watches")),
                 AuditConfig.read(values, dataDir),
+                ChecksConfig.read(values),
                 EurekaConfig.read(values),
                 ConsulConfig.read(values),
                 DnsConfig.read(values),

@@ -73,13 +73,10 @@ public record PortLimits(
 
     /** Of {@code grpc} and {@code http} together: as configured, or as fit into the heap; never more than this process has files for. */
     public static PortLimits ofClients(NodeConfig config) {
-        long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? unix.getMaxFileDescriptorCount()
-                : -1;
         return ofClients(
                 config.limits(),
                 config.tls().mode(),
-                files > 0 ? Math.min(files, Integer.MAX_VALUE) : Integer.MAX_VALUE,
+                maxFiles(),
                 Runtime.getRuntime().maxMemory());
     }
 
@@ -103,6 +100,19 @@ public record PortLimits(
                 HANDSHAKE_TIME,
                 REQUEST_TIME,
                 IDLE_TIME);
+    }
+
+    /** What clients leave, and an eighth of the reserve: probes that hang must not take the files of the log. */
+    public static long filesForProbes(NodeConfig config) {
+        long reserved = Math.min(RESERVED_FILES, maxFiles() / 2);
+        return Math.max(0, maxFiles() - reserved - ofClients(config).files()) + reserved / 8;
+    }
+
+    private static long maxFiles() {
+        long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : -1;
+        return files > 0 ? Math.min(files, Integer.MAX_VALUE) : Integer.MAX_VALUE;
     }
 
     /** For the answer to a ping. */

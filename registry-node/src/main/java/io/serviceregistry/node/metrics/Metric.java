@@ -67,6 +67,12 @@ public enum Metric {
     RENEWAL_BATCHES("registry.renewal.batches", Kind.COUNTER, "Commands that these renewals were put into"),
     RENEWALS_SHED("registry.renewals.shed", Kind.COUNTER, "Renewals refused because too many waited"),
 
+    CHECKS("registry.checks", Kind.GAUGE, "Checks of all instances, by status"),
+    CHECKS_OWNED("registry.checks.owned", Kind.GAUGE, "Checks that this node runs"),
+    CHECK_PROBES("registry.check.probes", Kind.COUNTER, "Probes that this node began"),
+    CHECK_OPINIONS(
+            "registry.check.opinions", Kind.COUNTER, "Critical findings of this node, by what a second node said"),
+
     READS("registry.reads", Kind.COUNTER, "Reads, by the consistency that was asked for"),
     READS_WAITING("registry.reads.waiting", Kind.GAUGE, "Reads that wait for a view that is fresh enough"),
     READ_BARRIERS("registry.read.barriers", Kind.COUNTER, "Read barriers that a majority confirmed"),

@@ -111,8 +111,11 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
         links.values().forEach(link -> link.open().close());
     }
 
-    private <Q, R> CompletableFuture<R> call(
-            String nodeId, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+    Origin origin() {
+        return origin;
+    }
+
+    <Q, R> CompletableFuture<R> call(String nodeId, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         Optional<Address> address = addresses.apply(nodeId);
         return address.isEmpty()
                 ? CompletableFuture.failedFuture(

@@ -128,6 +128,10 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     }
 
     private boolean refused(Origin origin, StreamObserver<?> observer) {
+        return refused(cluster, origin, observer);
+    }
+
+    static boolean refused(Cluster cluster, Origin origin, StreamObserver<?> observer) {
         if (origin.getClusterId().equals(cluster.id())) {
             return false;
         }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ final class ChangeReports implements ApplyListener {
     private final WatchHub watches;
     private final ChangeCounts counts;
     private final Executor executor;
+    private final List<ChangeFollower> followers = new CopyOnWriteArrayList<>();
     private volatile Runnable onLeadership = () -> {};
     private volatile BooleanSupplier isNews = () -> false;
 
@@ -53,12 +55,17 @@ final class ChangeReports implements ApplyListener {
         isNews = caughtUp;
     }
 
+    void add(ChangeFollower follower) {
+        followers.add(follower);
+    }
+
     @Override
     public void changed(List<ChangeSet> changes) {
         changes.forEach(expirer::changed);
         changes.forEach(remover::changed);
         watches.changed(changes);
         changes.forEach(counts::count);
+        followers.forEach(follower -> follower.changed(changes));
         if (isNews.getAsBoolean()) {
             List<ChangeSet> silent =
                     changes.stream().filter(ChangeReports::isOfSilence).toList();
@@ -79,6 +86,7 @@ final class ChangeReports implements ApplyListener {
     @Override
     public void restored(CatalogView view) {
         watches.restored(view);
+        followers.forEach(ChangeFollower::restored);
     }
 
     @Override

@@ -46,6 +46,11 @@ public final class ReplicaState {
         return applier;
     }
 
+    /** Tells one more of all changes; to be called before the log is read. */
+    public void tell(ChangeFollower follower) {
+        reports.add(follower);
+    }
+
     /** What is published. */
     public Views views() {
         return views;

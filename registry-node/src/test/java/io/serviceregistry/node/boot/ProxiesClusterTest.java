@@ -198,7 +198,7 @@ class ProxiesClusterTest {
         return Files.writeString(directory.resolve(name), text);
     }
 
-    private static void requireInstalled(String program, String version) throws InterruptedException {
+    static void requireInstalled(String program, String version) throws InterruptedException {
         boolean installed;
         try {
             installed = new ProcessBuilder(program, version).start().waitFor() == 0;
