@@ -2,6 +2,7 @@ package io.serviceregistry.bench;
 
 import io.serviceregistry.bench.check.CheckCommand;
 import io.serviceregistry.bench.fault.FaultsCommand;
+import io.serviceregistry.bench.health.ChecksCommand;
 import io.serviceregistry.bench.load.LoadCommand;
 import io.serviceregistry.bench.peer.CompareCommand;
 import io.serviceregistry.bench.profile.ProfileCommand;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
             WatchCommand.class,
             VisibleCommand.class,
             SizeCommand.class,
+            ChecksCommand.class,
             SecurityCommand.class,
             CheckCommand.class
         },

@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Waits of the thread that drives a run. */
-final class Waiting {
+public final class Waiting {
     /** For what must come to pass: nodes, load and whatever else the machine does share its cores. */
     static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -14,7 +14,7 @@ final class Waiting {
     private Waiting() {}
 
     /** Waits for a condition; false when it has not come true within {@link #PATIENCE}. */
-    static boolean until(BooleanSupplier condition) {
+    public static boolean until(BooleanSupplier condition) {
         return until(PATIENCE, condition);
     }
 
@@ -32,7 +32,7 @@ final class Waiting {
     }
 
     /** Lets time pass. */
-    static void elapse(Duration time) {
+    public static void elapse(Duration time) {
         until(time, () -> false);
     }
 }

@@ -1,0 +1,206 @@
+package io.serviceregistry.bench.health;
+
+import io.grpc.ManagedChannel;
+import io.serviceregistry.bench.cluster.NodeJava;
+import io.serviceregistry.bench.cluster.ProcessCpu;
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.cluster.RunDirectory;
+import io.serviceregistry.bench.cluster.ServerProcess;
+import io.serviceregistry.bench.fault.Waiting;
+import io.serviceregistry.bench.load.Channels;
+import io.serviceregistry.bench.report.Environment;
+import io.serviceregistry.bench.report.Table;
+import io.serviceregistry.proto.v1.InstanceSpec;
+import io.serviceregistry.proto.v1.Probe;
+import io.serviceregistry.proto.v1.ProbeKind;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code registry-bench checks}: processor time, memory and spread of many HTTP checks. */
+@Command(
+        name = "checks",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Has three nodes run HTTP checks every 10 s, measures them, and kills one node.",
+            "Checkers and the server that they probe share the machine."
+        })
+public final class ChecksCommand implements Callable<Integer> {
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final Duration WAIT = Duration.ofMinutes(3);
+    private static final int LEVEL_OF_PROBES = 5;
+    private static final int REGISTRATIONS_AT_ONCE = 200;
+    private static final double MIB = 1 << 20;
+
+    @Option(
+            names = "--agent",
+            description = "One agent runs the checks, each for a service of its own, beside one node.")
+    private boolean agent;
+
+    @Option(names = "--checks", description = "How many (10000; with --agent 1000).")
+    private int checks;
+
+    @Option(names = "--seconds", defaultValue = "20", description = "Measured (${DEFAULT-VALUE}).")
+    private int seconds;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    private final Path checkout = RunDirectory.checkout();
+    private final NodeJava java = NodeJava.ofCheckout(checkout);
+    private final Table table = new Table("measure", "unit", "figure");
+
+    @Override
+    public Integer call() throws Exception {
+        if (checks < 0 || seconds < 1) {
+            throw new ParameterException(spec.commandLine(), "--checks and --seconds are at least 1");
+        }
+        if (checks == 0) {
+            checks = agent ? 1_000 : 10_000;
+        }
+        RunDirectory run = RunDirectory.create(RunDirectory.inTarget(checkout));
+        Path data = run.path().resolve("registry");
+        PrintWriter out = spec.commandLine().getOut();
+        out.print(Environment.ofMachine(checkout, run.path()).text());
+        out.printf("%d checks on %s%n", checks, agent ? "one agent" : "three nodes");
+        try (ProbedServices services = new ProbedServices();
+                RegistryCluster cluster =
+                        new RegistryCluster(agent ? 1 : 3, data, java, "checks:\n  allow: loopback\n")) {
+            cluster.start();
+            await("the feature level of probes", () -> cluster.status("n1").getFeatureLevel() >= LEVEL_OF_PROBES);
+            if (agent) {
+                try (ServerProcess process = startAgent(cluster, services, run.path())) {
+                    measure(cluster, services, List.of(process));
+                }
+            } else {
+                register(cluster, services);
+                measure(
+                        cluster,
+                        services,
+                        cluster.ids().stream().map(cluster::process).toList());
+                killOne(cluster, services);
+            }
+        }
+        out.print(table);
+        out.flush();
+        run.delete(data);
+        return 0;
+    }
+
+    private void register(RegistryCluster cluster, ProbedServices services) throws Exception {
+        ManagedChannel channel = Channels.to(cluster.address("n1")).build();
+        Queue<Future<?>> open = new ArrayDeque<>();
+        try {
+            for (int i = 0; i < checks; i++) {
+                InstanceSpec.Builder instance = InstanceSpec.newBuilder();
+                instance.getKeyBuilder().setService("s" + i / 100).setInstanceId("i" + i);
+                instance.getLeaseBuilder().setNoTtl(true);
+                instance.addEndpointsBuilder().setUri(services.endpoint());
+                instance.addChecksBuilder()
+                        .setName("http")
+                        .setProbe(Probe.newBuilder()
+                                .setKind(ProbeKind.PROBE_KIND_HTTP)
+                                .setPath("/" + i)
+                                .setIntervalMillis(INTERVAL.toMillis()));
+                open.add(RegistrationServiceGrpc.newFutureStub(channel)
+                        .withDeadlineAfter(WAIT)
+                        .register(RegisterRequest.newBuilder()
+                                .setInstance(instance)
+                                .build()));
+                while (open.size() > Math.min(REGISTRATIONS_AT_ONCE, checks - 1 - i)) {
+                    open.remove().get();
+                }
+            }
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private ServerProcess startAgent(RegistryCluster cluster, ProbedServices services, Path directory)
+            throws IOException {
+        String yaml = IntStream.range(0, checks)
+                .mapToObj(i -> "  - {service: s%s, endpoint: '%s', checks: [{http: /%s, interval: %ss}]}\n"
+                        .formatted(i, services.endpoint(), i, INTERVAL.toSeconds()))
+                .collect(Collectors.joining("", "services:\n", ""));
+        String file =
+                Files.writeString(directory.resolve("services.yaml"), yaml).toString();
+        String program = checkout.resolve("registry-cli/bin/registryctl").toString();
+        return ServerProcess.start(
+                "the agent",
+                List.of(program, "--address", cluster.address("n1"), "agent", "--config", file),
+                directory,
+                directory.resolve("agent.log"));
+    }
+
+    private void measure(RegistryCluster cluster, ProbedServices services, List<ServerProcess> checkers) {
+        await("all instances", () -> cluster.status("n1").getInstances() == checks);
+        await("the first probes", () -> services.probed() == checks);
+        Waiting.elapse(INTERVAL); // in which each check takes its place
+        long revision = revision(cluster);
+        Map<ServerProcess, Long> cpu =
+                checkers.stream().collect(Collectors.toMap(each -> each, each -> ProcessCpu.micros(each.pid())));
+        LongSummaryStatistics perSecond = new LongSummaryStatistics();
+        for (int second = 0; second < seconds; second++) {
+            long before = services.probes();
+            Waiting.elapse(Duration.ofSeconds(1));
+            perSecond.accept(services.probes() - before);
+        }
+        row(
+                "CPU of each checker",
+                "% of a core",
+                checkers.stream()
+                        .mapToDouble(
+                                each -> (ProcessCpu.micros(each.pid()) - cpu.getOrDefault(each, 0L)) / 1e4 / seconds));
+        row("resident memory", "MiB", checkers.stream().mapToDouble(each -> each.residentBytes() / MIB));
+        row(
+                "probes in a second: least, mean, most",
+                "",
+                DoubleStream.of((double) perSecond.getMin(), perSecond.getAverage(), (double) perSecond.getMax()));
+        table.row("changes meanwhile", "", Long.toString(revision(cluster) - revision));
+    }
+
+    private void killOne(RegistryCluster cluster, ProbedServices services) {
+        long revision = revision(cluster);
+        cluster.process("n3").kill();
+        long killedNanos = System.nanoTime();
+        services.forget();
+        await("the checks of the killed node", () -> services.probed() == checks);
+        table.row("a node killed: all probed again after", "s", Table.number((System.nanoTime() - killedNanos) / 1e9));
+        table.row("changes meanwhile", "", Long.toString(revision(cluster) - revision));
+    }
+
+    private void row(String measure, String unit, DoubleStream figures) {
+        table.row(measure, unit, figures.mapToObj(Table::number).collect(Collectors.joining(" / ")));
+    }
+
+    private static long revision(RegistryCluster cluster) {
+        return cluster.status("n1").getHeader().getRevision();
+    }
+
+    private static void await(String what, BooleanSupplier done) {
+        if (!Waiting.until(done)) {
+            throw new IllegalStateException("waited in vain for " + what);
+        }
+    }
+}
