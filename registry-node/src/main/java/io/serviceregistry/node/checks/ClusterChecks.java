@@ -52,6 +52,7 @@ public final class ClusterChecks implements ChangeFollower {
     private final AtomicBoolean woken = new AtomicBoolean();
     private Set<String> addresses = Set.of();
     private volatile boolean anyProbes;
+    private volatile boolean closed;
 
     private record Run(RunningCheck probing, OwnedCheck reporting) {}
 
@@ -129,6 +130,7 @@ public final class ClusterChecks implements ChangeFollower {
 
     /** Ends all probes. The other nodes take the checks when this one no longer answers. */
     public void close() {
+        closed = true;
         probes.close();
         peers.close();
     }
@@ -188,6 +190,9 @@ public final class ClusterChecks implements ChangeFollower {
 
     private void handOver(Runnable step) {
         executor.execute(() -> {
+            if (closed) {
+                return; // it hears no other node any more, and would take all their checks
+            }
             try {
                 step.run();
             } catch (RuntimeException e) {
