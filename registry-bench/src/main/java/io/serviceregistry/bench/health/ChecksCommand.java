@@ -49,6 +49,7 @@ import picocli.CommandLine.Spec;
 public final class ChecksCommand implements Callable<Integer> {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration WAIT = Duration.ofMinutes(3);
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(250); // one at a node opens a connection
     private static final int LEVEL_OF_PROBES = 5;
     private static final int REGISTRATIONS_AT_ONCE = 200;
     private static final double MIB = 1 << 20;
@@ -61,14 +62,23 @@ public final class ChecksCommand implements Callable<Integer> {
     @Option(names = "--checks", description = "How many (10000; with --agent 1000).")
     private int checks;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "Measured (${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "10", description = "Measured (${DEFAULT-VALUE}).")
     private int seconds;
+
+    @Option(
+            names = "--quick",
+            description = "Nodes run without the optimizing compiler, which would fill a short run on few cores.")
+    private boolean quick;
+
+    @Option(
+            names = "--freeze",
+            description = "Instead, all services fall silent at once: how soon three nodes have them DOWN.")
+    private boolean freeze;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     private final Path checkout = RunDirectory.checkout();
-    private final NodeJava java = NodeJava.ofCheckout(checkout);
     private final Table table = new Table("measure", "unit", "figure");
 
     @Override
@@ -76,9 +86,13 @@ public final class ChecksCommand implements Callable<Integer> {
         if (checks < 0 || seconds < 1) {
             throw new ParameterException(spec.commandLine(), "--checks and --seconds are at least 1");
         }
+        if (agent && freeze) {
+            throw new ParameterException(spec.commandLine(), "--freeze is not for --agent");
+        }
         if (checks == 0) {
             checks = agent ? 1_000 : 10_000;
         }
+        NodeJava java = quick ? NodeJava.ofCheckout(checkout).startedOften() : NodeJava.ofCheckout(checkout);
         RunDirectory run = RunDirectory.create(RunDirectory.inTarget(checkout));
         Path data = run.path().resolve("registry");
         PrintWriter out = spec.commandLine().getOut();
@@ -93,6 +107,9 @@ public final class ChecksCommand implements Callable<Integer> {
                 try (ServerProcess process = startAgent(cluster, services, run.path())) {
                     measure(cluster, services, List.of(process));
                 }
+            } else if (freeze) {
+                register(cluster, services);
+                freezeAll(cluster, services);
             } else {
                 register(cluster, services);
                 measure(
@@ -190,6 +207,16 @@ public final class ChecksCommand implements Callable<Integer> {
         table.row("changes meanwhile", "", Long.toString(revision(cluster) - revision));
     }
 
+    /** Each instance takes one revision to register, one to pass and one to fail. */
+    private void freezeAll(RegistryCluster cluster, ProbedServices services) {
+        await("all to be UP", () -> revision(cluster) >= 2L * checks);
+        long revision = revision(cluster);
+        long frozenNanos = System.nanoTime();
+        services.freeze();
+        await("all to be DOWN", () -> revision(cluster) >= revision + checks);
+        table.row("all frozen: all DOWN after", "s", Table.number((System.nanoTime() - frozenNanos) / 1e9));
+    }
+
     private void row(String measure, String unit, DoubleStream figures) {
         table.row(measure, unit, figures.mapToObj(Table::number).collect(Collectors.joining(" / ")));
     }
@@ -199,7 +226,10 @@ public final class ChecksCommand implements Callable<Integer> {
     }
 
     private static void await(String what, BooleanSupplier done) {
-        if (!Waiting.until(done)) {
+        if (!Waiting.until(() -> {
+            Waiting.elapse(BETWEEN_LOOKS);
+            return done.getAsBoolean();
+        })) {
             throw new IllegalStateException("waited in vain for " + what);
         }
     }

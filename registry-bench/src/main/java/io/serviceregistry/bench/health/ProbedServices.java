@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.BitSet;
+import java.util.concurrent.CompletableFuture;
 
 /** One HTTP server that plays all services, each at a path of its number, and notes the probes. Thread-safe. */
 final class ProbedServices implements AutoCloseable {
@@ -12,10 +13,12 @@ final class ProbedServices implements AutoCloseable {
     private final HttpServer server;
     private final BitSet probed = new BitSet();
     private long probes;
+    private volatile CompletableFuture<Boolean> awake = CompletableFuture.completedFuture(true);
 
     ProbedServices() throws IOException {
         server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), BACKLOG);
         server.createContext("/", exchange -> {
+            awake.join();
             note(Integer.parseInt(exchange.getRequestURI().getPath().substring(1)));
             exchange.sendResponseHeaders(204, -1);
             exchange.close();
@@ -40,8 +43,14 @@ final class ProbedServices implements AutoCloseable {
         probed.clear();
     }
 
+    /** Stops the one thread of the server; its port stays open. */
+    void freeze() {
+        awake = new CompletableFuture<>();
+    }
+
     @Override
     public void close() {
+        awake.complete(true);
         server.stop(0);
     }
 
