@@ -159,14 +159,16 @@ final class Timetable implements Executor {
             }
         }
 
-        /** Time in which the checker stood still is not the fault of the service, which gets its time once more. */
+        /** Time in which the checker stood still is not the fault of the service, which gets its time once more. Late again, the probe finds nothing. */
         private void awaitTimeout(boolean forgiving) {
             long dueNanos = nanos.getAsLong() + timeout.toNanos();
             held.add(at(dueNanos, () -> {
-                if (forgiving && nanos.getAsLong() - dueNanos > LATE_NANOS) {
+                if (nanos.getAsLong() - dueNanos <= LATE_NANOS) {
+                    finding.complete(timedOut(timeout));
+                } else if (forgiving) {
                     awaitTimeout(false);
                 } else {
-                    finding.complete(timedOut(timeout));
+                    fail(new RejectedExecutionException("this process is overloaded"));
                 }
             }));
         }

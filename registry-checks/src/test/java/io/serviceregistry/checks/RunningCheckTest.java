@@ -66,6 +66,15 @@ class RunningCheckTest {
     }
 
     @Test
+    void aCheckerThatIsLateAgainFindsNothing() {
+        start(this::hang, Health.CRITICAL);
+        jump(INTERVAL);
+        jump(INTERVAL);
+        assertThat(hanging.get(0)).isCancelled();
+        assertThat(told).isEmpty();
+    }
+
+    @Test
     void aClosedCheckCancelsItsProbeAndSaysNoMore() {
         start(this::hang, Health.CRITICAL).close();
         pass(INTERVAL.multipliedBy(3));
