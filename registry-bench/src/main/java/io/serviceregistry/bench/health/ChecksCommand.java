@@ -10,6 +10,9 @@ import io.serviceregistry.bench.fault.Waiting;
 import io.serviceregistry.bench.load.Channels;
 import io.serviceregistry.bench.report.Environment;
 import io.serviceregistry.bench.report.Table;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceSummary;
+import io.serviceregistry.client.ServicesQuery;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import io.serviceregistry.proto.v1.Probe;
 import io.serviceregistry.proto.v1.ProbeKind;
@@ -49,7 +52,7 @@ import picocli.CommandLine.Spec;
 public final class ChecksCommand implements Callable<Integer> {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration WAIT = Duration.ofMinutes(3);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(250); // one at a node opens a connection
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(250); // looks cost the nodes too
     private static final int LEVEL_OF_PROBES = 5;
     private static final int REGISTRATIONS_AT_ONCE = 200;
     private static final double MIB = 1 << 20;
@@ -171,8 +174,7 @@ public final class ChecksCommand implements Callable<Integer> {
     }
 
     private void measure(RegistryCluster cluster, ProbedServices services, List<ServerProcess> checkers) {
-        await("all instances", () -> cluster.status("n1").getInstances() == checks);
-        await("the first probes", () -> services.probed() == checks);
+        awaitHealthy(cluster, checks);
         Waiting.elapse(INTERVAL); // in which each check takes its place
         long revision = revision(cluster);
         Map<ServerProcess, Long> cpu =
@@ -207,18 +209,28 @@ public final class ChecksCommand implements Callable<Integer> {
         table.row("changes meanwhile", "", Long.toString(revision(cluster) - revision));
     }
 
-    /** Each instance takes one revision to register, one to pass and one to fail. */
     private void freezeAll(RegistryCluster cluster, ProbedServices services) {
-        await("all to be UP", () -> revision(cluster) >= 2L * checks);
-        long revision = revision(cluster);
+        awaitHealthy(cluster, checks);
         long frozenNanos = System.nanoTime();
         services.freeze();
-        await("all to be DOWN", () -> revision(cluster) >= revision + checks);
+        awaitHealthy(cluster, 0);
         table.row("all frozen: all DOWN after", "s", Table.number((System.nanoTime() - frozenNanos) / 1e9));
     }
 
     private void row(String measure, String unit, DoubleStream figures) {
         table.row(measure, unit, figures.mapToObj(Table::number).collect(Collectors.joining(" / ")));
+    }
+
+    private static void awaitHealthy(RegistryCluster cluster, int instances) {
+        try (RegistryClient client = cluster.client().callDeadline(WAIT).build()) {
+            ServicesQuery all = ServicesQuery.of("default");
+            await(
+                    instances + " healthy instances",
+                    () -> client.allServices(all)
+                                    .mapToInt(ServiceSummary::healthy)
+                                    .sum()
+                            == instances);
+        }
     }
 
     private static long revision(RegistryCluster cluster) {
