@@ -3,6 +3,7 @@ package io.serviceregistry.checks;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs checks: thousands on a few threads, since none waits for a service. All methods are for any thread.
+ * Runs checks: thousands on one thread, since none waits for a service. All methods are for any thread.
  *
  * <p>Each probe has a connection of its own, so a service that takes no new connections fails. An output never quotes the
  * service, and is the same for the same finding: a check is no way to read what only the checker can reach.
@@ -20,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class CheckEngine implements AutoCloseable {
     /** Each holds a socket. Further probes wait, one for each check, and their time-out begins when they do. */
     public static final int MAX_UNDER_WAY = 2_048;
-
-    private static final int MAX_THREADS = 4; // only handshakes of TLS need more than one
 
     private final EventLoopGroup loops;
     private final Lookups lookups;
@@ -36,21 +35,21 @@ public final class CheckEngine implements AutoCloseable {
     /** The same for a process that can spare only so many sockets. */
     @SuppressWarnings("deprecation") // a node that is embedded in Spring Boot 3 runs on its Netty 4.1
     public CheckEngine(String name, AddressRule rule, int maxUnderWay) {
-        int threads = Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors());
-        loops = new NioEventLoopGroup(threads, new DefaultThreadFactory(name, true));
-        lookups = new Lookups(new DefaultThreadFactory(name + "-names", true));
+        // Timers share the thread of the connections, so whatever holds up an answer makes its time-out late too.
+        loops = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
+        lookups = new Lookups(new DefaultThreadFactory(name + "-names", true), InetAddress::getAllByName);
         dialler = new Dialler(loops, lookups, rule);
         timetable = new Timetable(loops.next(), System::nanoTime, new SplittableRandom(), maxUnderWay);
     }
 
     /** Passes when the port takes a connection. Sends nothing, not even a handshake of TLS. */
     public Prober tcp(Target target) {
-        return () -> dialler.dial(target, (channel, finding) -> finding.complete(Finding.passing("connected")));
+        return dialler.prober(target, (channel, finding) -> finding.complete(Finding.passing("connected")));
     }
 
     /** Asks by HTTP/1.1. */
     public Prober http(Target target, HttpQuestion question) {
-        return () -> dialler.dial(target, (channel, finding) -> new HttpProbe(question, finding).ask(channel, target));
+        return dialler.prober(target, (channel, finding) -> new HttpProbe(question, finding).ask(channel, target));
     }
 
     /** Passes when {@code grpc.health.v1.Health} says that the service is serving; an empty name means the whole server. */
@@ -60,7 +59,7 @@ public final class CheckEngine implements AutoCloseable {
 
     /** The same with metadata; {@code Host} replaces the authority. */
     public Prober grpc(Target target, String service, Map<String, String> headers) {
-        return () -> dialler.dial(
+        return dialler.prober(
                 target, (channel, finding) -> new GrpcProbe(service, headers, finding).ask(channel, target));
     }
 

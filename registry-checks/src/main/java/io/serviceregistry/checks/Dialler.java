@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -27,7 +28,9 @@ final class Dialler {
         void begin(Channel channel, CompletableFuture<Finding> finding);
     }
 
-    private static final int MAX_ADDRESSES = 8; // of one name, tried in turn while they refuse
+    private static final int MAX_ADDRESSES = 8; // of one name, tried in turn
+    /** A silent address makes way for the next after this, and is tried again. The last one has the rest of the time-out. */
+    private static final int TURN_MILLIS = 400;
 
     private final EventLoopGroup loops;
     private final Lookups lookups;
@@ -39,9 +42,14 @@ final class Dialler {
         this.rule = rule;
     }
 
-    CompletableFuture<Finding> dial(Target target, Talk talk) {
+    Prober prober(Target target, Talk talk) {
+        Lookups.Host host = lookups.host(target.host());
+        return () -> dial(target, host, talk);
+    }
+
+    private CompletableFuture<Finding> dial(Target target, Lookups.Host host, Talk talk) {
         Attempt attempt = new Attempt(loops.next(), target, talk, new CompletableFuture<>());
-        var unused = lookups.addressesOf(target.host())
+        var unused = host.addresses()
                 .thenAcceptAsync(addresses -> attempt.step(() -> connect(attempt, addresses)), attempt.loop());
         return attempt.finding();
     }
@@ -70,11 +78,12 @@ final class Dialler {
                 finding.complete(Finding.critical(whyNone));
                 return;
             }
+            InetSocketAddress address = addresses.remove();
             Channel channel = open();
             ChannelFuture connecting = new Bootstrap()
                     .group(loop)
                     .channelFactory((ChannelFactory<Channel>) () -> channel)
-                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0) // the probe has its own
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, addresses.isEmpty() ? 0 : TURN_MILLIS)
                     .handler(new ChannelInboundHandlerAdapter() {
                         @Override
                         public void channelActive(ChannelHandlerContext context) {
@@ -86,9 +95,12 @@ final class Dialler {
                             finding.complete(Finding.critical(FailureText.of(failure)));
                         }
                     })
-                    .connect(addresses.remove());
+                    .connect(address);
             finding.whenComplete((found, failure) -> channel.close());
             connecting.addListener(done -> {
+                if (done.cause() instanceof ConnectTimeoutException) {
+                    addresses.add(address);
+                }
                 if (!done.isSuccess()) {
                     step(() -> connect(
                             addresses,

@@ -49,7 +49,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     }
 
     void ask(Channel channel, Target target) {
-        ProbeTls.addTo(channel, target, "h2");
+        ProbeTls.addTo(channel, target, metadata, "h2");
         channel.pipeline()
                 .addLast(
                         Http2FrameCodecBuilder.forClient()

@@ -57,7 +57,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
             headers.set("Content-Length", 0);
         }
-        ProbeTls.addTo(channel, target, "http/1.1");
+        ProbeTls.addTo(channel, target, question.headers(), "http/1.1");
         channel.pipeline()
                 .addLast(
                         new HttpClientCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, MAX_HEAD_BYTES),

@@ -18,13 +18,45 @@ import java.util.concurrent.TimeUnit;
  * a name whose server is silent holds up no other.
  */
 final class Lookups {
+    /** Blocks, as {@link InetAddress#getAllByName} does. */
+    interface Resolver {
+        InetAddress[] resolve(String host) throws UnknownHostException;
+    }
+
+    private static final long SLOW_MILLIS = 250;
     private static final int MAX_THREADS = 128; // beyond them a probe is left out, and finds nothing
 
+    private final Resolver resolver;
     private final ExecutorService threads;
     private final Map<String, CompletableFuture<List<InetAddress>>> underWay = new ConcurrentHashMap<>();
 
-    Lookups(ThreadFactory factory) {
+    Lookups(ThreadFactory factory, Resolver resolver) {
+        this.resolver = resolver;
         threads = new ThreadPoolExecutor(0, MAX_THREADS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+    }
+
+    Host host(String name) {
+        return new Host(name);
+    }
+
+    /** The host of one check. It stays where it was while its name is slow or unknown: an outage of DNS takes no fleet out. */
+    final class Host {
+        private final String name;
+        private volatile List<InetAddress> last = List.of();
+
+        private Host(String name) {
+            this.name = name;
+        }
+
+        CompletableFuture<List<InetAddress>> addresses() {
+            CompletableFuture<List<InetAddress>> lookup = addressesOf(name).thenApply(found -> {
+                if (!found.isEmpty()) {
+                    last = found;
+                }
+                return last;
+            });
+            return last.isEmpty() ? lookup : lookup.copy().completeOnTimeout(last, SLOW_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /**
@@ -32,8 +64,8 @@ final class Lookups {
      *
      * @throws RejectedExecutionException when too many names are being resolved
      */
-    CompletableFuture<List<InetAddress>> addressesOf(String host) {
-        if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
+    private CompletableFuture<List<InetAddress>> addressesOf(String host) {
+        if (isAddress(host)) {
             return CompletableFuture.completedFuture(resolve(host)); // only parsed
         }
         CompletableFuture<List<InetAddress>> lookup =
@@ -41,13 +73,17 @@ final class Lookups {
         return lookup.whenComplete((addresses, failure) -> underWay.remove(host, lookup));
     }
 
+    static boolean isAddress(String host) {
+        return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
+    }
+
     void close() {
         threads.shutdownNow();
     }
 
-    private static List<InetAddress> resolve(String host) {
+    private List<InetAddress> resolve(String host) {
         try {
-            return List.of(InetAddress.getAllByName(host));
+            return List.of(resolver.resolve(host));
         } catch (UnknownHostException e) {
             return List.of();
         }

@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * When probes begin and end: spread over their interval, not too many at once, none beyond its time-out.
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * other threads.
  */
 final class Timetable implements Executor {
+    private static final Logger LOG = LoggerFactory.getLogger(Timetable.class);
+
+    private static final long WARN_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long START_GAP_NANOS = Duration.ofMillis(5).toNanos();
     /** A timer that is so late tells of a pause or an overload of this process. */
     private static final long LATE_NANOS = Duration.ofMillis(250).toNanos();
@@ -41,6 +46,7 @@ final class Timetable implements Executor {
 
     private final Set<Turn> underWay = new HashSet<>();
     private long nextStartNanos;
+    private long nextWarningNanos;
     private boolean closed;
 
     Timetable(ScheduledExecutorService thread, LongSupplier nanos, RandomGenerator random, int maxUnderWay) {
@@ -49,6 +55,7 @@ final class Timetable implements Executor {
         this.random = random;
         this.maxUnderWay = maxUnderWay;
         this.nextStartNanos = nanos.getAsLong();
+        this.nextWarningNanos = nextStartNanos;
     }
 
     /** One new check probes at once; many do so one after the other, all within their interval. */
@@ -110,6 +117,13 @@ final class Timetable implements Executor {
         }
     }
 
+    private void warnOf(Throwable noRoom) {
+        if (nanos.getAsLong() - nextWarningNanos >= 0) {
+            nextWarningNanos = nanos.getAsLong() + WARN_EVERY_NANOS;
+            LOG.warn("Probes find nothing, and their checks keep their status: {}", noRoom.getMessage());
+        }
+    }
+
     private static Finding timedOut(Duration timeout) {
         return Finding.critical("no answer within " + timeout.toMillis() + " ms");
     }
@@ -141,10 +155,10 @@ final class Timetable implements Executor {
         void begin() {
             line.remove(this);
             underWay.add(this);
+            awaitTimeout(true);
             try {
                 CompletableFuture<Finding> probe = prober.probe();
                 held.add(probe);
-                awaitTimeout(true);
                 var unused = probe.whenCompleteAsync(
                         (found, failure) -> {
                             if (failure == null) {
@@ -156,6 +170,8 @@ final class Timetable implements Executor {
                         Timetable.this);
             } catch (RuntimeException e) {
                 fail(e);
+            } catch (OutOfMemoryError e) {
+                fail(new RejectedExecutionException(e)); // how the JVM says that it gets no further thread
             }
         }
 
@@ -177,6 +193,7 @@ final class Timetable implements Executor {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             if (cause instanceof RejectedExecutionException) {
+                warnOf(cause);
                 finding.completeExceptionally(cause);
             } else {
                 finding.complete(Finding.critical(Objects.requireNonNullElse(cause.getMessage(), cause.toString())));

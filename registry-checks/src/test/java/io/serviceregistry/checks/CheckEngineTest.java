@@ -23,16 +23,22 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -130,7 +136,27 @@ class CheckEngineTest {
     }
 
     @Test
-    void httpsTakesAnUnknownCertificateOnlyIfToldTo() throws Exception {
+    void aHostStaysWhereItWasWhileItsNameIsUnknownOrSlow() throws Exception {
+        AtomicInteger asked = new AtomicInteger();
+        CompletableFuture<InetAddress[]> slow = new CompletableFuture<>();
+        Lookups lookups = new Lookups(Thread::new, name -> switch (asked.incrementAndGet()) {
+            case 1 -> new InetAddress[] {HERE};
+            case 2 -> throw new UnknownHostException(name);
+            default -> slow.join();
+        });
+        try {
+            Lookups.Host host = lookups.host("web");
+            while (asked.get() < 3) {
+                assertThat(host.addresses().get(1, TimeUnit.MINUTES)).containsExactly(HERE);
+            }
+        } finally {
+            slow.cancel(false);
+            lookups.close();
+        }
+    }
+
+    @Test
+    void httpsTakesAnUnknownCertificateOnlyIfToldToAndAsksForTheHostOfItsHeader() throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(selfSigned().getKeyManagers(), null, null);
         server.close();
@@ -140,6 +166,13 @@ class CheckEngineTest {
         assertThat(answered(target(server.getLocalPort(), true, false), HttpQuestion.get(""), OK)
                         .output())
                 .startsWith("TLS: the certificate is not trusted");
+
+        var named = new HttpQuestion("", "", Map.of("host", "shop:443"), List.of(), "");
+        var unused = engine.once(engine.http(target(server.getLocalPort(), true, true), named), PATIENCE, null);
+        try (SSLSocket connection = (SSLSocket) accept()) {
+            assertThat(((ExtendedSSLSession) connection.getSession()).getRequestedServerNames())
+                    .containsExactly(new SNIHostName("shop"));
+        }
     }
 
     @ParameterizedTest

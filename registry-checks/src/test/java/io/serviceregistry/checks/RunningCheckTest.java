@@ -75,6 +75,20 @@ class RunningCheckTest {
     }
 
     @Test
+    void aCheckGoesOnAfterAProbeThatGotNoThread() {
+        start(
+                () -> {
+                    if (nowNanos == 0) {
+                        throw new OutOfMemoryError("unable to create native thread");
+                    }
+                    return CompletableFuture.completedFuture(GOOD);
+                },
+                Health.CRITICAL);
+        pass(INTERVAL.multipliedBy(3));
+        assertThat(told).containsOnly(GOOD);
+    }
+
+    @Test
     void aClosedCheckCancelsItsProbeAndSaysNoMore() {
         start(this::hang, Health.CRITICAL).close();
         pass(INTERVAL.multipliedBy(3));
