@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class Credentials {
     public static final Credentials NONE = new Credentials("", Optional.empty());
 
+    /** Of the node itself, where its configuration tells it to write. Known by being this very object, so no request can show them. */
+    public static final Credentials OF_THIS_NODE = new Credentials("", Optional.empty());
+
     /** In any letter case (RFC 9110, 11.1). */
     private static final String BEARER = "Bearer ";
 

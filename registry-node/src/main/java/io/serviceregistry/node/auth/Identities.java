@@ -38,6 +38,9 @@ public final class Identities {
     }
 
     private Proof byToken(Credentials credentials, String address) {
+        if (credentials.equals(Credentials.OF_THIS_NODE)) {
+            return Proof.of(List.of(Identity.OPERATOR + "(node)"), address, () -> true);
+        }
         if (!credentials.authorizes()) {
             return Proof.lasting(Identity.anonymous(address));
         }

@@ -117,6 +117,11 @@ public final class Watches {
         return explained;
     }
 
+    /** For a door that follows all changes once, on behalf of all its callers. */
+    public CatalogReads catalogReads() {
+        return new CatalogReads(reads, hub.history());
+    }
+
     /** This node's state now, and how old it may be. */
     public ReadView now() {
         return reads.consistency().now();

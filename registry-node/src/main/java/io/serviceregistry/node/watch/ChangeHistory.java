@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.change.Change;
 import io.serviceregistry.node.core.change.ChangeSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The changes that are kept for watches, read from the newest back. Thread-safe. */
@@ -31,6 +32,11 @@ public final class ChangeHistory {
 
     ChangeHistory(ChangeLog log) {
         this.log = log;
+    }
+
+    /** The steps between two revisions, in order: fewer while the last are still on their way here, empty when the first is not kept any more. */
+    public Optional<List<ChangeSet>> findBetween(long afterRevision, long toRevision) {
+        return log.from(afterRevision + 1, (int) Math.min(Integer.MAX_VALUE, toRevision - afterRevision));
     }
 
     /**

@@ -1,0 +1,59 @@
+package io.serviceregistry.node.service;
+
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.state.Service;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.watch.ChangeHistory;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Whole views, for a door that keeps an index of its own and shows of it what a caller's rights allow. Thread-safe, never blocks. */
+public final class CatalogReads {
+    private final Reads reads;
+    private final ChangeHistory history;
+
+    CatalogReads(Reads reads, ChangeHistory history) {
+        this.reads = reads;
+        this.history = history;
+    }
+
+    /** A view with the caller's rights in it; throws and completes as {@link Discovery} does. */
+    public CompletableFuture<ReadView> view(Caller caller, ReadOptions read, Need... needs) {
+        return reads.view(reads.admission().admit(caller, Action.READ, needs), read);
+    }
+
+    /**
+     * What this node has, to keep an index current. No caller is answered without a {@link #view} of his own.
+     *
+     * @throws NotServingException while the state is found wrong
+     */
+    public CatalogView current() {
+        reads.admission().requireRightState();
+        return reads.admission().view();
+    }
+
+    /** As {@link ChangeHistory#findBetween}. */
+    public Optional<List<ChangeSet>> findChanges(long afterRevision, long toRevision) {
+        return history.findBetween(afterRevision, toRevision);
+    }
+
+    /** All instances of a namespace, by service and id. */
+    public static Stream<InstanceView> instances(CatalogView view, String namespace) {
+        return view.services(namespace, "", Integer.MAX_VALUE).stream().flatMap(service -> view.views(service).stream());
+    }
+
+    /** When an instance of a service last changed or left; 0 while the service has none. */
+    public static long modifiedRevision(CatalogView view, ServiceKey service) {
+        return view.findService(service).map(Service::modifiedRevision).orElse(0L);
+    }
+
+    /** When rights last changed. */
+    public static long rightsRevision(CatalogView view) {
+        return view.image().access().revision();
+    }
+}
