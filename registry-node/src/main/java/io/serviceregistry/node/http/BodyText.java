@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * mark, as JSON begins with an ASCII character. Any other encoding is known only when the content type names it. What is left is refused: a
  * guess would store names that nobody gave.
  */
-final class BodyText {
+public final class BodyText {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     /** What is called the first is the second, on the web and in Windows; it has a character for nearly every byte. */
@@ -26,7 +26,7 @@ final class BodyText {
     private BodyText() {}
 
     /** The text, without a byte-order mark. */
-    static String of(@Nullable MediaType type, byte[] body) {
+    public static String of(@Nullable MediaType type, byte[] body) {
         Charset charset = charset(type, body);
         ByteBuffer bytes = ByteBuffer.wrap(body);
         CharBuffer text = CharBuffer.allocate(body.length);

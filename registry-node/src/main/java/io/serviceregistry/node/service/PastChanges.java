@@ -70,6 +70,13 @@ public final class PastChanges {
                                 size == 0 ? DEFAULT_PAGE_SIZE : size)));
     }
 
+    /** A namespace together with its changes. Throws as {@link Discovery} does. */
+    public CompletableFuture<NamespaceView> namespace(Caller caller, String namespace, ReadOptions read) {
+        String checked = InstanceRules.namespace("namespace", namespace);
+        return reads.view(caller, Need.of(Verb.DISCOVER, Scope.somethingIn(checked)), read)
+                .thenApply(from -> new NamespaceView(from, checked, history));
+    }
+
     private static Page page(ReadView from, PageTokens tokens, ChangeHistory.Page found) {
         return new Page(
                 from,

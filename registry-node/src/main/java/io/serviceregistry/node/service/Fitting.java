@@ -1,0 +1,56 @@
+package io.serviceregistry.node.service;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** What fits the {@link InstanceRules}, for doors whose protocols allow more: they keep the rest in the instance's origin. */
+public final class Fitting {
+    private Fitting() {}
+
+    /** As many entries as an instance can have, in the order of their keys. */
+    public static SortedMap<String, String> metadata(SortedMap<String, String> all) {
+        SortedMap<String, String> fitting = new TreeMap<>();
+        int free = InstanceRules.MAX_METADATA_BYTES;
+        for (Map.Entry<String, String> entry : all.entrySet()) {
+            int bytes = entry.getKey().length() + FieldRules.bytes(entry.getValue());
+            if (fitting.size() < InstanceRules.MAX_METADATA
+                    && bytes <= free
+                    && holds(() -> FieldRules.visible("key", entry.getKey(), InstanceRules.MAX_METADATA_KEY_BYTES))) {
+                fitting.put(entry.getKey(), entry.getValue());
+                free -= bytes;
+            }
+        }
+        return fitting;
+    }
+
+    /** As many as an instance can have, ascending. */
+    public static List<String> tags(Stream<String> all) {
+        return all.distinct()
+                .filter(tag -> holds(() -> FieldRules.visible("tag", tag, InstanceRules.MAX_TAG_BYTES)))
+                .limit(InstanceRules.MAX_TAGS)
+                .sorted()
+                .toList();
+    }
+
+    /** The zone, or none. */
+    public static String zone(String zone) {
+        return holds(() -> FieldRules.optionalName("zone", zone, InstanceRules.MAX_SHORT_NAME_BYTES)) ? zone : "";
+    }
+
+    /** The nearest weight. */
+    public static long weight(long weight) {
+        return Math.max(1, Math.min(weight, InstanceRules.MAX_WEIGHT));
+    }
+
+    private static boolean holds(Runnable rule) {
+        try {
+            rule.run();
+            return true;
+        } catch (InvalidFieldException e) {
+            return false;
+        }
+    }
+}
