@@ -1,6 +1,8 @@
 package io.serviceregistry.node.service;
 
 import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Scope;
+import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.ServiceKey;
@@ -27,6 +29,12 @@ public final class CatalogReads {
         return reads.view(reads.admission().admit(caller, Action.READ, needs), read);
     }
 
+    /** A linearizable view for an owner who is about to write. Of the budget for renewals, which no lookup can use up. */
+    public CompletableFuture<ReadView> viewToWrite(Caller caller, String namespace) {
+        Pass pass = reads.admission().admit(caller, Action.RENEW, Need.of(Verb.REGISTER, Scope.somethingIn(namespace)));
+        return reads.view(pass, ReadOptions.LINEARIZABLE);
+    }
+
     /**
      * What this node has, to keep an index current. No caller is answered without a {@link #view} of his own.
      *
@@ -44,7 +52,8 @@ public final class CatalogReads {
 
     /** All instances of a namespace, by service and id. */
     public static Stream<InstanceView> instances(CatalogView view, String namespace) {
-        return view.services(namespace, "", Integer.MAX_VALUE).stream().flatMap(service -> view.views(service).stream());
+        return view.services(namespace, "", Integer.MAX_VALUE).stream()
+                .flatMap(service -> view.views(service).stream());
     }
 
     /** When an instance of a service last changed or left; 0 while the service has none. */
