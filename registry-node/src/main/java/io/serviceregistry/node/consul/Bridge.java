@@ -1,0 +1,276 @@
+package io.serviceregistry.node.consul;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.auth.Credentials;
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.core.model.Check;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.service.Caller;
+import io.serviceregistry.node.service.InstanceDraft;
+import io.serviceregistry.node.service.Registrations;
+import io.serviceregistry.node.time.Clock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies Consul's catalog here, and this one there, while this node leads. Confined to a thread of its own, which it blocks.
+ *
+ * <p>Each round compares both catalogs as they are, so a new leader needs nothing of the old one. Copies are marked on both sides: none is
+ * copied back, and nothing else is replaced or removed. What cannot be read on both sides is left alone, and copies have no TTL,
+ * so they outlast an outage of either side as they last stood.
+ *
+ * <p>Consul's servers may come back empty, to be filled by their agents. The bridge keeps a node in the catalog to notice that, and removes
+ * nothing here while the node is missing.
+ */
+final class Bridge {
+    /** Agents fill a catalog every minute, or every three in a cluster of 512. */
+    static final Duration REFILL = Duration.ofMinutes(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
+    private static final Caller SELF = new Caller("", Duration.ofSeconds(10), Credentials.OF_THIS_NODE);
+
+    /** Their indexes move with any service and any check, and their answers are short. */
+    private static final List<String> SIGNS = List.of("catalog/services", "health/state/warning");
+
+    /** For what the signs do not show, and to try again what was refused. */
+    private static final Duration ROUND_AT_LEAST_EVERY = Duration.ofSeconds(15);
+
+    /** Enough to share an entry of the log, and little in a lane. */
+    private static final int MAX_WRITES_AT_ONCE = 64;
+
+    private final RemoteAgent agent;
+    private final Catalogs catalogs;
+    private final Registrations registrations;
+    private final String clusterId;
+    private final BooleanSupplier leads;
+    private final Clock clock;
+    private final List<String> troubles = new ArrayList<>();
+    private List<String> compared = List.of();
+    private long comparedAtNanos;
+    private long comparedRevision;
+    private @Nullable RemoteCatalog lastRead;
+    private @Nullable Long emptiedAtNanos;
+    private String said = "";
+
+    Bridge(
+            RemoteAgent agent,
+            Catalogs catalogs,
+            Registrations registrations,
+            String clusterId,
+            BooleanSupplier leads,
+            Clock clock) {
+        this.agent = agent;
+        this.catalogs = catalogs;
+        this.registrations = registrations;
+        this.clusterId = clusterId;
+        this.leads = leads;
+        this.clock = clock;
+    }
+
+    /** Throws nothing. */
+    void tick() {
+        try {
+            if (leads.getAsBoolean()) {
+                roundIfDue();
+                return;
+            }
+        } catch (IOException | ExecutionException | RuntimeException e) {
+            say(LOG::warn, "The bridge to Consul stands still, and all copies stay: " + Failures.cause(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        lastRead = null;
+        emptiedAtNanos = null;
+    }
+
+    private void roundIfDue() throws IOException, ExecutionException, InterruptedException {
+        long revision = here().marks().anything();
+        List<String> signs = new ArrayList<>();
+        for (String path : SIGNS) {
+            signs.add(agent.get(path).index());
+        }
+        RemoteCatalog there = lastRead;
+        if (there == null
+                || !signs.equals(compared)
+                || clock.monotonicNanos() - comparedAtNanos >= ROUND_AT_LEAST_EVERY.toNanos()) {
+            there = RemoteCatalog.read(agent, clusterId);
+            lastRead = there;
+            comparedAtNanos = clock.monotonicNanos();
+        } else if (revision == comparedRevision) {
+            return;
+        }
+
+        troubles.clear();
+        troubles.addAll(there.unreadable());
+        bring(there, here());
+        send(here(), there);
+        compared = signs;
+        comparedRevision = revision;
+        if (troubles.isEmpty()) {
+            say(LOG::info, "The bridge to Consul has copied both catalogs");
+        } else {
+            say(LOG::warn, "The bridge to Consul leaves out " + troubles.size() + ", such as " + troubles.get(0));
+        }
+    }
+
+    private Catalog here() throws ExecutionException, InterruptedException {
+        return catalogs.readToWrite(SELF).get().catalog();
+    }
+
+    private void bring(RemoteCatalog there, Catalog here) throws IOException, InterruptedException {
+        Map<InstanceKey, Listing> left = new HashMap<>();
+        here.all()
+                .filter(listing ->
+                        listing.document().copied() && !there.unknown().contains(listing.name()))
+                .forEach(copy -> left.put(copy.key(), copy));
+        Map<InstanceKey, Supplier<CompletableFuture<?>>> writes = new LinkedHashMap<>();
+        for (Registration original : there.originals()) {
+            InstanceDraft draft = original.toDraft(here.namespace(), true);
+            Listing copy = left.remove(draft.key());
+            if (copy == null ? here.view().find(draft.key()).isEmpty() : differs(copy.spec(), draft)) {
+                writes.put(draft.key(), () -> ServiceWrites.replace(registrations, SELF, here, draft));
+            }
+        }
+        if (isWhole(left.isEmpty())) {
+            left.forEach(
+                    (key, copy) -> writes.put(key, () -> registrations.deregister(SELF, null, key, copy.leaseId())));
+        }
+        write(writes);
+    }
+
+    private static boolean differs(InstanceSpec copy, InstanceDraft draft) {
+        return !copy.origin().equals(draft.origin())
+                || !copy.metadata().equals(draft.metadata())
+                || copy.status() != draft.status()
+                || !copy.checks().stream()
+                        .map(Check::status)
+                        .toList()
+                        .equals(draft.checks().stream().map(Check::status).toList());
+    }
+
+    /** Asked after the catalog was read, so that a loss in the middle of the reading shows too. */
+    private boolean isWhole(boolean missesNothing) throws IOException {
+        String node = Export.ownNode(clusterId);
+        if (agent.get("catalog/node/" + node).json().hasNonNull("Node")) {
+            emptiedAtNanos = null;
+            return true;
+        }
+        long sinceNanos = Objects.requireNonNullElse(emptiedAtNanos, clock.monotonicNanos());
+        emptiedAtNanos = sinceNanos;
+        if (missesNothing || clock.monotonicNanos() - sinceNanos >= REFILL.toNanos()) {
+            put("catalog/register", node, Export.node(node, "registry.invalid", clusterId));
+        } else {
+            troubles.add("removals, until Consul's agents have filled its catalog again");
+        }
+        return false;
+    }
+
+    private void write(Map<InstanceKey, Supplier<CompletableFuture<?>>> writes)
+            throws IOException, InterruptedException {
+        Semaphore places = new Semaphore(MAX_WRITES_AT_ONCE);
+        Set<String> failures = Collections.synchronizedSet(new TreeSet<>());
+        for (var write : writes.entrySet()) {
+            places.acquire();
+            requireLead();
+            var unused = completedFuture(write)
+                    .thenCompose(each -> each.getValue().get())
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            failures.add(write.getKey() + ": "
+                                    + Failures.cause(failure).getMessage());
+                        }
+                        places.release();
+                    });
+        }
+        places.acquire(MAX_WRITES_AT_ONCE);
+        troubles.addAll(failures);
+    }
+
+    private void send(Catalog here, RemoteCatalog there) throws IOException {
+        Map<Export.Place, String> left = new HashMap<>(there.copies());
+        Set<String> foreign = there.originals().stream()
+                .map(each -> each.node().name().toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+        Set<String> used = new HashSet<>();
+        for (Listing listing : here.all()
+                .filter(each -> isSent(each) && !there.unknown().contains(each.name()))
+                .toList()) {
+            Export export = Export.of(here, listing, clusterId);
+            used.add(export.place().node());
+            if (foreign.contains(export.place().node())) {
+                troubles.add(
+                        listing.key() + ": Consul has a node " + export.place().node() + " of its own");
+            } else if (!Export.stamp(export.body()).equals(left.remove(export.place()))) {
+                put("catalog/register", listing.key(), export.body());
+            }
+        }
+        for (Export.Place place : left.keySet()) {
+            // The last copy takes its node along.
+            ObjectNode node = Shapes.object().put("Node", place.node());
+            put(
+                    "catalog/deregister",
+                    place,
+                    used.contains(place.node()) || !there.unknown().isEmpty()
+                            ? node.put("ServiceID", place.id())
+                            : node);
+        }
+    }
+
+    private static boolean isSent(Listing listing) {
+        Document document = listing.document();
+        return !document.copied()
+                && !document.node().meta().containsKey(Export.MARK)
+                && !document.host().isEmpty()
+                && !listing.name().equalsIgnoreCase(CatalogQueries.CONSUL);
+    }
+
+    /** One entry that Consul refuses keeps no other back. */
+    private void put(String path, Object what, JsonNode body) throws IOException {
+        requireLead();
+        try {
+            agent.put(path, body);
+            lastRead = null;
+        } catch (Refusal e) {
+            troubles.add(what + ": " + e.getMessage());
+        }
+    }
+
+    private void requireLead() throws IOException {
+        if (!leads.getAsBoolean() || Thread.currentThread().isInterrupted()) {
+            throw new IOException("this node leads no longer");
+        }
+    }
+
+    private void say(Consumer<String> log, String news) {
+        if (!news.equals(said)) {
+            log.accept(Quoted.message(news));
+        }
+        said = news;
+    }
+}

@@ -1,0 +1,80 @@
+package io.serviceregistry.node.consul;
+
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.util.TimeoutMode;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.http.ObservedRequests;
+import io.serviceregistry.node.http.RequestJson;
+import io.serviceregistry.node.service.Caller;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A request of a Consul client.
+ *
+ * @param node whose agent the caller believes he talks to
+ * @param name what the path names after its route, decoded; may be empty
+ */
+record Call(
+        ServiceRequestContext context,
+        AggregatedHttpRequest request,
+        Caller caller,
+        Document.Node node,
+        String route,
+        String name) {
+    /** Twice of all that an instance can hold. A registration may wait for a leader with it. */
+    private static final int MAX_BODY_BYTES = 64 << 10;
+
+    Call {
+        if (request.content().length() > MAX_BODY_BYTES) {
+            throw new Refusal(413, "Request body too large, max size: " + MAX_BODY_BYTES + " bytes");
+        }
+    }
+
+    boolean has(String parameter) {
+        return context.queryParams().contains(parameter);
+    }
+
+    /** Empty when it is absent. */
+    String parameter(String parameter) {
+        return context.queryParams().get(parameter, "");
+    }
+
+    List<String> parameters(String parameter) {
+        return context.queryParams().getAll(parameter).stream()
+                .filter(value -> !value.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    /** True also without a value. */
+    boolean flag(String parameter) {
+        return switch (parameter(parameter).toLowerCase(Locale.ROOT)) {
+            case "" -> has(parameter);
+            case "1", "t", "true" -> true;
+            case "0", "f", "false" -> false;
+            default -> throw Refusal.invalid("Invalid value for ?" + parameter);
+        };
+    }
+
+    /** Whatever its content type says. */
+    Fields body() {
+        return new Fields("body", RequestJson.read(request));
+    }
+
+    /** Completes a pause after some time. When the caller goes it fails, so that nothing more is done for him. */
+    CompletableFuture<Void> endAfter(long millis, CompletableFuture<Void> pause) {
+        ObservedRequests.openEnded(context);
+        context.setRequestTimeout(
+                TimeoutMode.SET_FROM_NOW, caller.budget().multipliedBy(3).plusMillis(millis));
+        ScheduledExecutorService loop = context.eventLoop();
+        var timer = loop.schedule(() -> pause.complete(null), millis, TimeUnit.MILLISECONDS);
+        var unused = context.log()
+                .whenComplete()
+                .thenRun(() -> pause.completeExceptionally(new Refusal(499, "The caller has gone")));
+        return pause.whenCompleteAsync((done, failure) -> timer.cancel(false), loop);
+    }
+}

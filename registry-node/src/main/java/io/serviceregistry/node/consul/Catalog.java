@@ -1,0 +1,129 @@
+package io.serviceregistry.node.consul;
+
+import io.serviceregistry.node.core.change.Change;
+import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.service.CatalogReads;
+import io.serviceregistry.node.service.StatePoint;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/** One view of the door's namespace, with its lookups. Immutable; each is made of the one before and the changes since. */
+record Catalog(String namespace, CatalogView view, Lookups lookups, Marks marks) {
+    /**
+     * Revisions after which something has not changed. The state does not keep them, so they are this node's own: never too early, and
+     * too late where it has not seen the changes. They decide whether a query waits, and are never told.
+     *
+     * @param anything any instance
+     * @param names the names and tags of services
+     * @param vanished a service or a node lost its last instance
+     * @param nodes any instance of a node
+     */
+    record Marks(long anything, long names, long vanished, TreePMap<String, Long> nodes) {}
+
+    /** Reads the whole namespace. */
+    static Catalog of(String namespace, CatalogView view) {
+        long now = StatePoint.of(view).revision();
+        Catalog catalog = new Catalog(namespace, view, Lookups.EMPTY, new Marks(now, now, now, TreePMap.empty()));
+        for (InstanceView instance : CatalogReads.instances(view, namespace).toList()) {
+            catalog = catalog.add(instance, 1, now);
+        }
+        return catalog;
+    }
+
+    /** Step by step, since another node may have shown a caller any state in between. */
+    Catalog after(List<ChangeSet> sets, CatalogView later) {
+        Catalog catalog = new Catalog(namespace, later, lookups, marks);
+        for (ChangeSet set : sets) {
+            for (Change change : set.changes()) {
+                // In before out: what both have is never missing.
+                catalog = catalog.add(change.after(), 1, set.revision()).add(change.before(), -1, set.revision());
+            }
+        }
+        return catalog;
+    }
+
+    long revision() {
+        return StatePoint.of(view).revision();
+    }
+
+    ServiceKey key(String service) {
+        return new ServiceKey(namespace, service);
+    }
+
+    /** 0 when there is no service of just this name. */
+    long modifiedRevision(String service) {
+        return CatalogReads.modifiedRevision(view, key(service));
+    }
+
+    /** Consul finds a service in any letter case. Here case matters, so a service of the very name goes first. */
+    Set<String> meantBy(String service) {
+        return modifiedRevision(service) != 0
+                ? Set.of(service)
+                : lookups.spellings().of(service.toLowerCase(Locale.ROOT));
+    }
+
+    Stream<String> names() {
+        return lookups.spellings().names().stream().flatMap(name -> lookups.spellings().of(name).stream());
+    }
+
+    Stream<Listing> all() {
+        return CatalogReads.instances(view, namespace).map(Listing::of);
+    }
+
+    Stream<Listing> ofService(String service) {
+        return meantBy(service).stream()
+                .flatMap(name -> view.instancesOf(key(name)).stream())
+                .map(Listing::of);
+    }
+
+    Stream<Listing> ofNode(String node) {
+        return listed(lookups.byNode().of(node));
+    }
+
+    Stream<Listing> withId(String node, String id) {
+        return listed(lookups.byId().of(Lookups.within(node, id)));
+    }
+
+    Stream<Listing> withCheck(String node, String checkId) {
+        return listed(lookups.byCheck().of(Lookups.within(node, checkId)));
+    }
+
+    Weights weights(Listing listing) {
+        return Weights.of(listing, !lookups.fineWeights().of(listing.name()).isEmpty());
+    }
+
+    private Stream<Listing> listed(Set<InstanceKey> keys) {
+        return keys.stream().flatMap(key -> view.find(key).stream()).map(Listing::of);
+    }
+
+    private Catalog add(@Nullable InstanceView instance, int times, long revision) {
+        if (instance == null || !instance.instance().key().service().namespace().equals(namespace)) {
+            return this;
+        }
+        Listing listing = Listing.of(instance);
+        String name = listing.name();
+        Lookups next = lookups.add(listing, times);
+        boolean renamed = next.has(name) != lookups.has(name)
+                || next.tags().of(name).size() != lookups.tags().of(name).size();
+        boolean nodeIsGone = next.byNode().of(listing.node()).isEmpty();
+        return new Catalog(
+                namespace,
+                view,
+                next,
+                new Marks(
+                        revision,
+                        renamed ? revision : marks.names(),
+                        nodeIsGone || !next.has(name) ? revision : marks.vanished(),
+                        nodeIsGone
+                                ? marks.nodes().minus(listing.node())
+                                : marks.nodes().plus(listing.node(), revision)));
+    }
+}

@@ -1,0 +1,110 @@
+package io.serviceregistry.node.consul;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.config.Cluster;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.service.Administration;
+import io.serviceregistry.node.service.DeniedException;
+import io.serviceregistry.node.service.NodeStatus;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The cluster as Consul's servers. Answered from what this node knows, also without a majority. */
+record ClusterQueries(Administration administration, Cluster cluster, String datacenter) {
+    /** The release with whose answers this door's were compared. Clients choose features by it. */
+    private static final String VERSION = "1.7.3";
+
+    private static final int ALIVE = 1;
+    private static final int FAILED = 4;
+
+    /** Spring's health page asks without a token. A stranger hears whether somebody leads, and no address but the one he has called. */
+    CompletableFuture<HttpResponse> leader(Call call) {
+        InetSocketAddress called = call.context().localAddress();
+        return look(
+                        call,
+                        status -> cluster.find(status.leaderId())
+                                .map(leader -> leader.raft().toString())
+                                .orElse(""))
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof DeniedException
+                        ? completedFuture(Answers.json(
+                                HttpStatus.OK,
+                                administration.self().leaderId().isEmpty()
+                                        ? ""
+                                        : new Address(called.getHostString(), called.getPort()).toString()))
+                        : failedFuture(failure));
+    }
+
+    CompletableFuture<HttpResponse> peers(Call call) {
+        return look(
+                call,
+                status -> cluster.members().stream()
+                        .map(member -> member.raft().toString())
+                        .toList());
+    }
+
+    CompletableFuture<HttpResponse> datacenters(Call call) {
+        return look(call, status -> List.of(datacenter));
+    }
+
+    /** Every value is an object, or Go's client reads none. */
+    CompletableFuture<HttpResponse> self(Call call) {
+        Document.Node node = call.node();
+        return look(
+                call,
+                status -> Map.of(
+                        "Config",
+                                Shapes.object()
+                                        .put("Datacenter", datacenter)
+                                        .put("NodeName", node.name())
+                                        .put("Revision", "service-registry " + status.version())
+                                        .put("Server", false)
+                                        .put("Version", VERSION),
+                        "DebugConfig", Map.of(),
+                        "Member", member(node.name(), new Address(node.address(), 0), "node", ALIVE),
+                        "Meta", Map.of()));
+    }
+
+    CompletableFuture<HttpResponse> members(Call call) {
+        return administration
+                .members(call.caller())
+                .thenApply(reports -> Answers.json(
+                        HttpStatus.OK,
+                        reports.stream()
+                                .map(report -> member(
+                                        report.member().id(),
+                                        report.member().peer(),
+                                        "consul",
+                                        report.status().isPresent() ? ALIVE : FAILED))
+                                .toList()));
+    }
+
+    private CompletableFuture<HttpResponse> look(Call call, Function<NodeStatus, Object> answer) {
+        return administration
+                .status(call.caller())
+                .thenApply(status -> Answers.json(HttpStatus.OK, answer.apply(status)));
+    }
+
+    private ObjectNode member(String name, Address address, String role, int status) {
+        ObjectNode json = Shapes.object()
+                .put("Name", name)
+                .put("Addr", address.host())
+                .put("Port", address.port())
+                .put("Status", status);
+        json.putObject("Tags").put("dc", datacenter).put("role", role).put("build", VERSION);
+        return json.put("ProtocolMin", 1)
+                .put("ProtocolMax", 5)
+                .put("ProtocolCur", 2)
+                .put("DelegateMin", 2)
+                .put("DelegateMax", 5)
+                .put("DelegateCur", 4);
+    }
+}

@@ -1,0 +1,196 @@
+package io.serviceregistry.node.consul;
+
+import io.serviceregistry.node.config.Cluster;
+import io.serviceregistry.node.config.ConsulConfig;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.door.Door;
+import io.serviceregistry.node.http.HttpRoutes;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.service.AdmissionControl;
+import io.serviceregistry.node.service.Registrations;
+import io.serviceregistry.node.service.UseCases;
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** Puts the parts of this door together, and owns their threads. An HTTP server takes its {@link #routes}. */
+public final class ConsulDoor implements Door {
+    /** How late a blocking query may hear of a change; all changes within it are one answer. */
+    private static final long TICK_MILLIS = 20;
+
+    private static final long BRIDGE_EVERY_MILLIS = 1_000;
+
+    /** For one answer, and for those that are kept. */
+    private static final int SHARE_OF_ANSWERS = 32;
+
+    /** Beside those of blocking queries, which may all be woken at once. */
+    private static final int MAX_WAITING_ANSWERS = 10_000;
+
+    /**
+     * What the door has of its node.
+     *
+     * @param threads makes those of a name
+     * @param random used by many threads at once
+     */
+    public record Surroundings(
+            UseCases useCases,
+            AdmissionControl gate,
+            Cluster cluster,
+            ConsensusView consensus,
+            Clock clock,
+            Function<String, ThreadFactory> threads,
+            RandomGenerator random) {}
+
+    private final ConsulConfig config;
+    private final Surroundings node;
+    private final List<ExecutorService> threads = new ArrayList<>();
+    private final ScheduledExecutorService index;
+    private final Catalogs catalogs;
+    private final Waits waits;
+    private final ConsulRoutes routes;
+
+    /** Starts nothing yet. */
+    public ConsulDoor(ConsulConfig config, int maxWaiting, Surroundings node) {
+        this.config = config;
+        this.node = node;
+        this.index = scheduler("consul-index");
+        this.catalogs = new Catalogs(
+                node.useCases().watches().catalogReads(), config.door().namespace(), index);
+        this.waits = new Waits(maxWaiting);
+        // The first that fits is taken, and agent/service/{id} fits the paths of some writes.
+        this.routes =
+                new ConsulRoutes(Stream.concat(writes(), reads(maxWaiting)).toList(), config.datacenter());
+        node.gate().whenStopping(waits::stop);
+    }
+
+    public HttpRoutes routes() {
+        return routes;
+    }
+
+    @Override
+    public void start() {
+        var unused = index.scheduleWithFixedDelay(() -> catalogs.tick(waits), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        config.bridge().ifPresent(url -> {
+            Bridge bridge = bridge(new HttpAgent(url));
+            var unusedToo = scheduler("consul-bridge")
+                    .scheduleWithFixedDelay(bridge::tick, 0, BRIDGE_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    @Override
+    public void close(Duration bound) {
+        threads.forEach(ExecutorService::shutdownNow);
+    }
+
+    Bridge bridge(RemoteAgent agent) {
+        return new Bridge(
+                agent,
+                catalogs,
+                node.useCases().registrations(),
+                node.cluster().id(),
+                node.consensus()::isLeaderReady,
+                node.clock());
+    }
+
+    int waiting() {
+        return waits.count();
+    }
+
+    private Stream<Operation> writes() {
+        Attempts attempts = new Attempts(catalogs, node.clock());
+        Registrations registrations = node.useCases().registrations();
+        ServiceWrites services = new ServiceWrites(attempts, registrations, config);
+        Heartbeats heartbeats = new Heartbeats(attempts, registrations);
+        MaintenanceWrites maintenance =
+                new MaintenanceWrites(attempts, registrations, node.useCases().administration());
+        Operation.Way put = Operation.Way.PUT;
+        Operation.Way either = Operation.Way.PUT_OR_PYTHONS_GET;
+        return Stream.of(
+                Operation.write(put, "agent/service/register", services::register),
+                Operation.write(either, "agent/service/deregister/", services::deregister),
+                Operation.write(put, "agent/check/register", services::registerCheck),
+                Operation.write(either, "agent/check/deregister/", services::deregisterCheck),
+                Operation.write(either, "agent/check/pass/", call -> heartbeats.say(call, CheckStatus.PASSING)),
+                Operation.write(either, "agent/check/warn/", call -> heartbeats.say(call, CheckStatus.WARNING)),
+                Operation.write(either, "agent/check/fail/", call -> heartbeats.say(call, CheckStatus.CRITICAL)),
+                Operation.write(put, "agent/check/update/", heartbeats::update),
+                Operation.write(put, "agent/service/maintenance/", maintenance::ofService),
+                Operation.write(put, "agent/maintenance", maintenance::ofNode),
+                Operation.write(put, "catalog/register", services::registerInCatalog),
+                Operation.write(put, "catalog/deregister", services::deregisterInCatalog));
+    }
+
+    private Stream<Operation> reads(int maxWaiting) {
+        Shapes shapes = new Shapes(config.datacenter());
+        Answers narrow = answers("consul-answers", maxWaiting);
+        // No lookup waits behind a list of everything, and Spring's health page behind neither.
+        Map<Topic, Answers> apart = Map.of(
+                Topic.EVERYTHING,
+                answers("consul-lists", maxWaiting),
+                Topic.NAMES,
+                answers("consul-names", maxWaiting));
+        Queries queries = new Queries(
+                catalogs,
+                waits,
+                topic -> apart.getOrDefault(topic, narrow),
+                () -> node.consensus().leaderId().isPresent(),
+                node.random());
+        CatalogQueries catalog = new CatalogQueries(queries, shapes, catalogs.namespace());
+        AgentQueries agent = new AgentQueries(catalogs, narrow, shapes);
+        ClusterQueries cluster =
+                new ClusterQueries(node.useCases().administration(), node.cluster(), config.datacenter());
+        return Stream.of(
+                Operation.read("agent/services", agent::services),
+                Operation.read("agent/checks", agent::checks),
+                Operation.read("agent/service/", agent::service),
+                Operation.read("agent/health/service/id/", agent::healthById),
+                Operation.read("agent/health/service/name/", agent::healthByName),
+                Operation.read("agent/self", cluster::self),
+                Operation.read("agent/members", cluster::members),
+                Operation.read("status/leader", cluster::leader),
+                Operation.read("status/peers", cluster::peers),
+                Operation.read("catalog/datacenters", cluster::datacenters),
+                Operation.read("catalog/services", catalog::services),
+                Operation.read("catalog/service/", catalog::service),
+                Operation.read("catalog/nodes", catalog::nodes),
+                Operation.read("catalog/node/", catalog::node),
+                Operation.read("health/service/", catalog::health),
+                Operation.read("health/checks/", catalog::checks),
+                Operation.read("health/node/", catalog::checksOfNode),
+                Operation.read("health/state/", catalog::checksInState),
+                Operation.read("kv/", catalog::key));
+    }
+
+    private Answers answers(String name, int maxWaiting) {
+        ExecutorService thread = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(maxWaiting + MAX_WAITING_ANSWERS),
+                node.threads().apply(name));
+        threads.add(thread);
+        return new Answers(
+                thread, Math.min(Integer.MAX_VALUE / 2, Runtime.getRuntime().maxMemory() / SHARE_OF_ANSWERS));
+    }
+
+    /** Its queue is bounded by the calls under way. */
+    private ScheduledExecutorService scheduler(String name) {
+        ScheduledExecutorService thread =
+                new ScheduledThreadPoolExecutor(1, node.threads().apply(name));
+        threads.add(thread);
+        return thread;
+    }
+}

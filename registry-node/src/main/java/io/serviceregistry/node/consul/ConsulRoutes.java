@@ -1,0 +1,128 @@
+package io.serviceregistry.node.consul;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.http.HttpCallers;
+import io.serviceregistry.node.http.HttpRoutes;
+import io.serviceregistry.node.http.ObservedRequests;
+import io.serviceregistry.node.http.RawPath;
+import io.serviceregistry.node.service.Caller;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the {@link Operation} of a request, its caller and his node. The node is the caller's address, unless he names one by the header
+ * {@code X-Registry-Node} or the prefix {@code /_node/NAME}, as he must behind a proxy or NAT.
+ */
+record ConsulRoutes(List<Operation> operations, String datacenter) implements HttpRoutes {
+    /** Everything at and below these is Consul's, served or not. {@code /v1/status} itself is the REST API's. */
+    static final List<String> ROOTS = List.of(
+            "agent",
+            "catalog",
+            "health",
+            "status/leader",
+            "status/peers",
+            "kv",
+            "session",
+            "connect",
+            "txn",
+            "event",
+            "acl",
+            "config",
+            "query",
+            "coordinate",
+            "operator",
+            "snapshot",
+            "discovery-chain");
+
+    private static final Pattern PATH = Pattern.compile("(?:/+_node/+([^/]+))?/+v1/+(.*)");
+    private static final Pattern NODE = Pattern.compile("[\\w.:-]{1,128}");
+
+    @Override
+    public void addTo(ServerBuilder server) {
+        HttpService service = (context, request) -> HttpResponse.of(request.aggregate()
+                .thenCompose(whole -> completedFuture(whole)
+                        .thenCompose(any -> serve(context, whole))
+                        .exceptionally(failure -> Refusal.of(failure).toResponse())));
+        server.serviceUnder("/_node/", service);
+        ROOTS.forEach(root -> server.service("/v1/" + root, service).serviceUnder("/v1/" + root + '/', service));
+    }
+
+    static String notServed(String path) {
+        return Quoted.of("/v1/" + path)
+                + " is not served: this registry has Consul's services, checks and status, but no KV, sessions or Connect";
+    }
+
+    static void requireDatacenter(String asked, String own) {
+        if (!asked.isEmpty() && !asked.equalsIgnoreCase(own)) {
+            throw new Refusal(
+                    500, "No path to datacenter " + Quoted.of(asked) + ": this is " + own + " (consul.datacenter)");
+        }
+    }
+
+    private CompletableFuture<HttpResponse> serve(ServiceRequestContext context, AggregatedHttpRequest request) {
+        Matcher parts = PATH.matcher(RawPath.of(context.rawPath()));
+        if (!parts.matches()) {
+            throw new Refusal(404, "No such path (expected: /v1/... or /_node/NAME/v1/...)");
+        }
+        String path = parts.group(2);
+        Operation operation = operations.stream()
+                .filter(each -> each.isAt(path))
+                .findFirst()
+                .orElseThrow(() -> new Refusal(request.method() == HttpMethod.GET ? 404 : 405, notServed(path)));
+        ObservedRequests.named(context, operation.toString());
+        boolean ofKv = operation.path().equals("kv/");
+        if (!operation.takes(request.headers())) {
+            context.setAdditionalResponseHeader("allow", operation.method().name());
+            throw new Refusal(405, ofKv ? notServed("kv") : "method " + request.method() + " not allowed");
+        }
+        String name = RawPath.name(
+                path.substring(Math.min(path.length(), operation.path().length())));
+        if (operation.takesName() && name.isEmpty() && !ofKv) {
+            throw Refusal.invalid("Missing name or ID (expected: " + operation + ')');
+        }
+        Caller caller = caller(context, request.headers());
+        String node =
+                parts.group(1) == null ? request.headers().get("x-registry-node", "") : RawPath.name(parts.group(1));
+        Call call = new Call(context, request, caller, node(node, caller), operation.path(), name);
+        requireHere(call);
+        return operation.answer().apply(call);
+    }
+
+    /** Clients without a token send an empty one. */
+    private static Caller caller(ServiceRequestContext context, RequestHeaders headers) {
+        String token = context.queryParams().get("token", "");
+        return HttpCallers.ofGuest(
+                context, token.isBlank() ? String.join(",", headers.getAll("x-consul-token")) : token);
+    }
+
+    private static Document.Node node(String name, Caller caller) {
+        if (!name.isEmpty() && !NODE.matcher(name).matches()) {
+            throw Refusal.invalid(
+                    "Invalid node name: " + Quoted.of(name) + " (expected: 1 to 128 of A-Z a-z 0-9 . _ : -)");
+        }
+        // The zone of an IPv6 address is this machine's own.
+        String address = caller.address().replaceFirst("%.*", "");
+        return new Document.Node(name.isEmpty() ? address : name, address, Map.of());
+    }
+
+    private void requireHere(Call call) {
+        requireDatacenter(call.parameter("dc"), datacenter);
+        for (String parameter : List.of("ns", "partition", "peer")) {
+            if (!call.parameters(parameter).stream().allMatch("default"::equals)) {
+                throw Refusal.invalid('?' + parameter + " is not served by this registry");
+            }
+        }
+    }
+}

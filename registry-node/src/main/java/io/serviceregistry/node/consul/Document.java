@@ -1,0 +1,105 @@
+package io.serviceregistry.node.consul;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Origin;
+import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.service.EndpointUri;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What only Consul's protocol knows of an instance. It is kept as JSON in the instance's {@link Origin}, so the names here are a stored
+ * format: add, never rename.
+ *
+ * @param copied true when the bridge has brought the instance
+ */
+record Document(Node node, Service service, List<Label> checks, Maintenance maintenance, boolean copied) {
+    static final String DOOR = "consul";
+
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
+
+    /** A node in Consul's sense: a host of services, within which their ids are unique. */
+    record Node(String name, String address, Map<String, String> meta) {}
+
+    /** As it was registered: {@code address} may be empty, and {@code tags} have their order and their spaces. */
+    record Service(
+            String id,
+            String address,
+            int port,
+            List<String> tags,
+            int passing,
+            int warning,
+            boolean tagOverride,
+            Map<String, Address> taggedAddresses) {}
+
+    /**
+     * What a check is called.
+     *
+     * @param type {@code ttl}, {@code http}, {@code tcp} or {@code grpc}; empty for a status that is merely stated
+     * @param added true when it came by a call of its own, and outlasts a new registration
+     */
+    record Label(String id, String name, String notes, String type, boolean added) {
+        static final String TTL = "ttl";
+
+        /** The name of its check in the registry, whose names are narrower than Consul's ids. */
+        String key(int position) {
+            return (type.isEmpty() ? "check" : type) + (position == 0 ? "" : "-" + (position + 1));
+        }
+    }
+
+    /** The reasons; empty for none. */
+    record Maintenance(String ofService, String ofNode) {
+        static final Maintenance NONE = new Maintenance("", "");
+
+        Status status() {
+            return equals(NONE) ? Status.UP : Status.OUT_OF_SERVICE;
+        }
+    }
+
+    /** An instance of another door is given one: its node is its host. */
+    static Document of(InstanceSpec spec) {
+        if (spec.origin().door().equals(DOOR)) {
+            try {
+                return JSON.readValue(spec.origin().document(), Document.class);
+            } catch (JsonProcessingException e) {
+                throw new IllegalStateException("the document of " + spec.key() + " was not written by this door", e);
+            }
+        }
+        Optional<EndpointUri> first = spec.endpoints().stream().findFirst().map(each -> EndpointUri.of(each.uri()));
+        String host = first.map(EndpointUri::host).orElse("");
+        return new Document(
+                new Node(host.isEmpty() ? "unknown" : host, host, Map.of()),
+                new Service(
+                        spec.key().instanceId(),
+                        host,
+                        first.map(EndpointUri::port).orElse(0),
+                        spec.tags(),
+                        1,
+                        1,
+                        false,
+                        Map.of()),
+                List.of(),
+                Maintenance.NONE,
+                false);
+    }
+
+    Origin toOrigin() {
+        return new Origin(DOOR, JSON.valueToTree(this).toString());
+    }
+
+    Document with(Maintenance other) {
+        return new Document(node, service, checks, other, copied);
+    }
+
+    /** Where the service is called. */
+    String host() {
+        return service.address().isEmpty() ? node.address() : service.address();
+    }
+}

@@ -1,0 +1,168 @@
+package io.serviceregistry.node.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.config.Quoted;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Reads {@code ?filter=}: {@code ==}, {@code !=}, {@code [not] in}, {@code [not] contains}, {@code is [not] empty}, with {@code and},
+ * {@code or}, {@code not} and brackets. All else is a {@link Refusal}. A selector that passes through a list holds when it holds for one
+ * element.
+ */
+final class FilterText {
+    private static final String KEY = "(\\..+)?";
+
+    // The selectors of each kind of row.
+    static final String OF_NODE = "ID|Node|Address|Datacenter|(Meta|TaggedAddresses)" + KEY;
+    static final String OF_SERVICE =
+            "ID|Service|Kind|Address|Port|Tags|EnableTagOverride|Weights\\.(Passing|Warning)|Meta" + KEY;
+    static final String OF_CHECK = "Node|CheckID|Name|Status|Notes|Output|Type|Service(ID|Name|Tags)";
+    static final String OF_ROW =
+            "ID|Node|Address|Datacenter|Service(ID|Name|Kind|Address|Port|Tags)|(Node|Service)Meta" + KEY;
+    static final String OF_HEALTH =
+            "Node\\.(" + OF_NODE + ")|Service\\.(" + OF_SERVICE + ")|Checks\\.(" + OF_CHECK + ')';
+
+    /** Bounds the stack, and the work for each instance. */
+    private static final int MAX_TOKENS = 256;
+
+    private static final Pattern TOKEN = Pattern.compile("\"[^\"\\\\]*+\"|`[^`]*+`|[=!]=|[\\w.-]++|\\S");
+    private static final Pattern VALUE = Pattern.compile("(?s)[\"`](.*)[\"`]|([\\w.-]+)");
+
+    private final List<String> tokens;
+    private final Pattern selectors;
+    private int next;
+
+    private FilterText(String text, String selectors) {
+        this.tokens = TOKEN.matcher(text)
+                .results()
+                .limit(MAX_TOKENS + 1)
+                .map(MatchResult::group)
+                .toList();
+        this.selectors = Pattern.compile(selectors);
+    }
+
+    static Predicate<JsonNode> read(Call call, String selectors) {
+        List<String> all = call.parameters("filter");
+        return read(all.size() < 2 ? String.join("", all) : '(' + String.join(") and (", all) + ')', selectors);
+    }
+
+    static Predicate<JsonNode> read(String text, String selectors) {
+        if (text.isBlank()) {
+            return row -> true;
+        }
+        FilterText reader = new FilterText(text, selectors);
+        reader.require(reader.tokens.size() <= MAX_TOKENS, "at most " + MAX_TOKENS + " words");
+        Predicate<JsonNode> filter = reader.any();
+        reader.require(reader.next == reader.tokens.size(), "and, or, or the end");
+        return filter;
+    }
+
+    private Predicate<JsonNode> any() {
+        Predicate<JsonNode> first = all();
+        return take("or") ? first.or(any()) : first;
+    }
+
+    private Predicate<JsonNode> all() {
+        Predicate<JsonNode> first = one();
+        return take("and") ? first.and(all()) : first;
+    }
+
+    private Predicate<JsonNode> one() {
+        if (take("not")) {
+            return one().negate();
+        }
+        if (take("(")) {
+            Predicate<JsonNode> inner = any();
+            require(take(")"), ")");
+            return inner;
+        }
+        boolean valueFirst = peek(peek(1).equals("not") ? 2 : 1).equals("in");
+        Predicate<JsonNode> test = valueFirst ? in() : null;
+        List<String> path = selector();
+        Predicate<JsonNode> ofField = test == null ? comparison() : test;
+        return row -> select(row, path).anyMatch(ofField);
+    }
+
+    private Predicate<JsonNode> in() {
+        String value = value();
+        boolean wanted = !take("not");
+        next++;
+        return field -> contains(field, value) == wanted;
+    }
+
+    private Predicate<JsonNode> comparison() {
+        boolean equal = take("==");
+        if (equal || take("!=")) {
+            String value = value();
+            return field -> field.asText().equals(value) == equal;
+        }
+        boolean is = take("is");
+        boolean wanted = !take("not");
+        require(take(is ? "empty" : "contains"), "==, !=, in, contains or is empty");
+        if (is) {
+            return field -> (field.isEmpty() && field.asText().isEmpty()) == wanted;
+        }
+        String value = value();
+        return field -> contains(field, value) == wanted;
+    }
+
+    private List<String> selector() {
+        require(selectors.matcher(peek(0)).matches(), "a selector that is served for this path");
+        List<String> path = new ArrayList<>(List.of(value().split("\\.", -1)));
+        if (take("[")) {
+            path.add(value());
+            require(take("]") && selectors.matcher(String.join(".", path)).matches(), "the key of a map, and ]");
+        }
+        return path;
+    }
+
+    private String value() {
+        Matcher value = VALUE.matcher(peek(0));
+        require(value.matches(), "a word, or a text in quotes without a backslash");
+        next++;
+        return value.group(value.group(1) == null ? 2 : 1);
+    }
+
+    private static Stream<JsonNode> select(JsonNode json, List<String> path) {
+        if (path.isEmpty() || json.isMissingNode()) {
+            return Stream.of(json);
+        }
+        return json.isArray()
+                ? elements(json).flatMap(each -> select(each, path))
+                : select(json.path(path.get(0)), path.subList(1, path.size()));
+    }
+
+    private static boolean contains(JsonNode field, String value) {
+        if (field.isArray()) {
+            return elements(field).anyMatch(each -> each.asText().equals(value));
+        }
+        return field.isObject() ? field.has(value) : field.asText().contains(value);
+    }
+
+    private static Stream<JsonNode> elements(JsonNode array) {
+        return IntStream.range(0, array.size()).mapToObj(array::get);
+    }
+
+    private String peek(int ahead) {
+        return next + ahead < tokens.size() ? tokens.get(next + ahead) : "";
+    }
+
+    private boolean take(String token) {
+        boolean found = peek(0).equals(token);
+        next += found ? 1 : 0;
+        return found;
+    }
+
+    private void require(boolean holds, String expected) {
+        if (!holds) {
+            throw Refusal.invalid("Invalid filter at " + Quoted.of(peek(0)) + " (expected: " + expected + ')');
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.serviceregistry.node.consul;
+
+import io.serviceregistry.node.config.Quoted;
+import java.util.regex.Pattern;
+
+/** Durations as Go prints them: {@code 1m30s}, {@code 1.5s}, {@code 0}. Those of the configuration have no fractions and no units below ms. */
+final class GoDuration {
+    private static final int MAX_LENGTH = 64;
+    private static final Pattern PART = Pattern.compile("(\\d++\\.?+\\d*+|\\.\\d++)(ns|[uµμ]s|ms|s|m|h)");
+    private static final Pattern FORM = Pattern.compile("0|(?:" + PART + ")+");
+
+    private GoDuration() {}
+
+    /** Rounded up, so that only zero is 0; {@code what} is named in the refusal. */
+    static long millis(String what, String text) {
+        if (text.length() > MAX_LENGTH || !FORM.matcher(text).matches()) {
+            throw Refusal.invalid(
+                    "Invalid " + what + ": " + Quoted.of(text) + " (expected: a duration such as 500ms, 10s or 1m30s)");
+        }
+        double nanos = PART.matcher(text)
+                .results()
+                .mapToDouble(part -> Double.parseDouble(part.group(1)) * nanos(part.group(2)))
+                .sum();
+        return (long) Math.ceil(Math.rint(nanos) / 1e6);
+    }
+
+    private static double nanos(String unit) {
+        return switch (unit) {
+            case "h" -> 3_600e9;
+            case "m" -> 60e9;
+            case "s" -> 1e9;
+            case "ms" -> 1e6;
+            case "ns" -> 1;
+            default -> 1e3;
+        };
+    }
+}

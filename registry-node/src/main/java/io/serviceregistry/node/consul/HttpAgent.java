@@ -1,0 +1,72 @@
+package io.serviceregistry.node.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.config.ServerUrl;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+
+/** A Consul agent by HTTP. The password of its URL is the token, so no redirect is followed. */
+record HttpAgent(ServerUrl url) implements RemoteAgent {
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final int TIMEOUT_MILLIS = 10_000;
+
+    /** Some 20,000 instances of one service, or as many as a small heap can hold as a tree. */
+    private static final int MAX_BYTES =
+            (int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32);
+
+    @Override
+    public Answer get(String path) throws IOException {
+        HttpURLConnection connection = open("GET", path);
+        JsonNode json = JSON.readTree(body(connection));
+        String index = connection.getHeaderField("X-Consul-Index");
+        if (index == null) {
+            throw new IOException("the answer has no X-Consul-Index, so it is not Consul's");
+        }
+        return new Answer(json, index);
+    }
+
+    @Override
+    public void put(String path, JsonNode body) throws IOException {
+        HttpURLConnection connection = open("PUT", path);
+        connection.setDoOutput(true);
+        try (OutputStream out = connection.getOutputStream()) {
+            out.write(Answers.bytes(body));
+        }
+        var unused = body(connection);
+    }
+
+    /** Java's newer client takes no host with an underscore. */
+    private HttpURLConnection open(String method, String path) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create(url + "/v1/" + path).toURL().openConnection(Proxy.NO_PROXY);
+        connection.setRequestMethod(method);
+        connection.setInstanceFollowRedirects(false);
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
+        connection.setRequestProperty("Content-Type", "application/json");
+        connection.setRequestProperty("X-Consul-Token", url.password().strip());
+        return connection;
+    }
+
+    private static byte[] body(HttpURLConnection connection) throws IOException {
+        int status = connection.getResponseCode();
+        try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            byte[] body = in == null ? new byte[0] : in.readNBytes(MAX_BYTES + 1);
+            if (status != 200) {
+                throw new Refusal(status, "Consul answers " + status + ' ' + Quoted.of(new String(body, UTF_8)));
+            }
+            if (body.length > MAX_BYTES) {
+                throw Refusal.invalid("an answer has more than " + MAX_BYTES + " bytes");
+            }
+            return body;
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.serviceregistry.node.consul;
+
+import io.serviceregistry.node.core.model.InstanceKey;
+import java.util.Locale;
+
+/**
+ * The ways in which Consul's clients name instances, none of which is the registry's key. Immutable.
+ *
+ * @param byId by {@linkplain #within node and} service id
+ * @param byCheck by node and check id
+ * @param spellings the names of services, by the same in small letters
+ * @param tags by service
+ * @param fineWeights by service
+ */
+record Lookups(
+        Bags<InstanceKey> byNode,
+        Bags<InstanceKey> byId,
+        Bags<InstanceKey> byCheck,
+        Bags<String> spellings,
+        Bags<String> tags,
+        Bags<Integer> fineWeights) {
+    static final Lookups EMPTY =
+            new Lookups(new Bags<>(), new Bags<>(), new Bags<>(), new Bags<>(), new Bags<>(), new Bags<>());
+
+    static String within(String node, String id) {
+        return node.length() + ":" + node + id;
+    }
+
+    boolean has(String service) {
+        return spellings.of(service.toLowerCase(Locale.ROOT)).contains(service);
+    }
+
+    /** Puts an instance in with 1, takes it out with -1. */
+    Lookups add(Listing listing, int times) {
+        Bags<InstanceKey> checks = byCheck;
+        for (Document.Label label : listing.document().checks()) {
+            checks = checks.add(within(listing.node(), label.id()), listing.key(), times);
+        }
+        Bags<String> tagged = tags;
+        for (String tag : listing.document().service().tags()) {
+            tagged = tagged.add(listing.name(), tag, times);
+        }
+        int weight = listing.spec().weight();
+        return new Lookups(
+                byNode.add(listing.node(), listing.key(), times),
+                byId.add(within(listing.node(), listing.id()), listing.key(), times),
+                checks,
+                spellings.add(listing.name().toLowerCase(Locale.ROOT), listing.name(), times),
+                tagged,
+                Weights.isFine(weight) ? fineWeights.add(listing.name(), weight, times) : fineWeights);
+    }
+}

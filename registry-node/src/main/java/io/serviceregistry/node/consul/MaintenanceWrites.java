@@ -1,0 +1,85 @@
+package io.serviceregistry.node.consul;
+
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.model.StatusOverride;
+import io.serviceregistry.node.service.Administration;
+import io.serviceregistry.node.service.InstanceUpdate;
+import io.serviceregistry.node.service.Registrations;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Maintenance is the instance's own status {@code OUT_OF_SERVICE}. An override would need the right to operate, and would outlast the
+ * deregistration that ends maintenance in Consul. The maintenance of a node is that of all its instances.
+ */
+record MaintenanceWrites(Attempts attempts, Registrations registrations, Administration administration) {
+    CompletableFuture<Void> ofService(Call call) {
+        String reason = reason(call);
+        return attempts.write(call, seen -> {
+            Listing listing = ServiceWrites.service(seen, call.node().name(), call.name());
+            CompletableFuture<?> set = set(
+                    call,
+                    listing,
+                    new Document.Maintenance(reason, listing.maintenance().ofNode()));
+            StatusOverride override = listing.view().override();
+            // An override of the instance shows as maintenance too, and ends with it if the caller may lift it.
+            if (!reason.isEmpty()
+                    || override == null
+                    || override.scope().isWide()
+                    || !seen.may(Verb.OPERATE, listing)) {
+                return set;
+            }
+            return set.thenCompose(done -> administration.clearOverride(call.caller(), null, override.scope()));
+        });
+    }
+
+    CompletableFuture<Void> ofNode(Call call) {
+        String reason = reason(call);
+        return attempts.write(call, seen -> {
+            List<Listing> listings = seen.wholeNode(call.node().name()).toList();
+            if (listings.isEmpty() && !reason.isEmpty()) {
+                throw Refusal.invalid(
+                        "The node " + Quoted.of(call.node().name()) + " has no service; its maintenance is not served");
+            }
+            return Attempts.each(
+                    listings.stream(),
+                    each -> set(
+                            call,
+                            each,
+                            new Document.Maintenance(each.maintenance().ofService(), reason)));
+        });
+    }
+
+    private CompletableFuture<?> set(Call call, Listing listing, Document.Maintenance maintenance) {
+        listing.requireOriginal();
+        return registrations.update(
+                call.caller(),
+                null,
+                new InstanceUpdate(
+                        listing.key(),
+                        listing.leaseId(),
+                        listing.view().instance().modifiedRevision(),
+                        maintenance.equals(listing.maintenance())
+                                ? listing.spec().status()
+                                : maintenance.status(),
+                        null,
+                        null,
+                        null,
+                        listing.isOfThisDoor()
+                                ? listing.document().with(maintenance).toOrigin()
+                                : null));
+    }
+
+    /** Empty to end it. */
+    private static String reason(Call call) {
+        if (call.parameter("enable").isEmpty()) {
+            throw Refusal.invalid("Missing value for enable");
+        }
+        String given = Definition.shortened(call.parameter("reason"));
+        if (!call.flag("enable")) {
+            return "";
+        }
+        return given.isEmpty() ? "Maintenance mode is enabled, but no reason was provided." : given;
+    }
+}

@@ -1,0 +1,80 @@
+package io.serviceregistry.node.consul;
+
+import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.core.model.Probe;
+import io.serviceregistry.node.service.EndpointUri;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An HTTP, TCP or gRPC check as the cluster runs it.
+ *
+ * @param target {@code scheme://host:port}, which becomes an endpoint of the instance
+ */
+record Probed(String target, Probe probe) {
+    private static final long CONSULS_TIMEOUT_MILLIS = 10_000;
+
+    // Times are brought within the rules of probes: Spring Cloud Consul 5 would not notice a refusal.
+    private static final long MIN_INTERVAL_MILLIS = 1_000;
+    private static final long MAX_INTERVAL_MILLIS = 86_400_000;
+    private static final long MIN_TIMEOUT_MILLIS = 10;
+    private static final long MAX_TIMEOUT_MILLIS = 60_000;
+
+    private static final Pattern TARGET = Pattern.compile("(?i)((?:https?|tcp|grpcs?)://[^/?#@]+)([/?][^#]*)?(?:#.*)?");
+    private static final Pattern OWN_HOST = Pattern.compile("localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|[0:]+:1?");
+
+    /** {@code agent} is the address of the caller: where an agent would stand, and so what {@code localhost} means. */
+    static Probed read(String type, Fields check, String agent) {
+        Probe.Kind kind = Probe.Kind.valueOf(type.toUpperCase(Locale.ROOT));
+        String scheme = switch (kind) {
+            case HTTP -> "";
+            case TCP -> "tcp://";
+            case GRPC -> check.flag("GRPCUseTLS") ? "grpcs://" : "grpc://";
+        };
+        Matcher url = TARGET.matcher((scheme + check.text(type).strip()).replace("://:", "://localhost:"));
+        if (!url.matches() || !EndpointUri.isValid(url.group(1))) {
+            throw Refusal.invalid("Invalid check: " + kind + " must be "
+                    + (scheme.isEmpty() ? "a URL; credentials belong into Header" : "host:port"));
+        }
+        EndpointUri at = EndpointUri.of(url.group(1));
+        String host = OWN_HOST.matcher(at.host()).matches()
+                        && !OWN_HOST.matcher(agent).matches()
+                ? agent
+                : at.host();
+        String path = Objects.requireNonNullElse(url.group(2), "").replaceFirst("^/", "");
+        return new Probed(
+                at.scheme() + "://" + new Address(host, at.port()),
+                probe(kind, kind == Probe.Kind.HTTP ? '/' + path : path, check));
+    }
+
+    private static Probe probe(Probe.Kind kind, String path, Fields check) {
+        if (check.millis("Interval") == 0) {
+            throw Refusal.invalid("Invalid check: Interval must be > 0 for HTTP, TCP or gRPC checks");
+        }
+        int failures = Math.max(1, check.number("FailuresBeforeCritical", 1));
+        if (check.has("FailuresBeforeWarning") && check.number("FailuresBeforeWarning", 0) != failures) {
+            throw Refusal.invalid(
+                    "Invalid check: a FailuresBeforeWarning other than FailuresBeforeCritical is not served");
+        }
+        long interval = Math.max(MIN_INTERVAL_MILLIS, Math.min(MAX_INTERVAL_MILLIS, check.millis("Interval")));
+        long timeout = check.millis("Timeout");
+        return new Probe(
+                kind,
+                "",
+                path,
+                check.text("Method").toUpperCase(Locale.ROOT),
+                check.map("Header", (name, values) -> String.join(", ", Fields.list(name, values, Fields::text))),
+                List.of(),
+                "",
+                kind != Probe.Kind.TCP && check.flag("TLSSkipVerify"),
+                interval,
+                timeout == 0
+                        ? CONSULS_TIMEOUT_MILLIS
+                        : Math.max(MIN_TIMEOUT_MILLIS, Math.min(MAX_TIMEOUT_MILLIS, timeout)),
+                Math.max(1, check.number("SuccessBeforePassing", 1)),
+                failures);
+    }
+}

@@ -1,0 +1,168 @@
+package io.serviceregistry.node.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Rule;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.service.Caller;
+import io.serviceregistry.node.service.DeniedException;
+import io.serviceregistry.node.service.ReadOptions;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/** The frame of every read that has an index: its consistency, its wait and its headers. Thread-safe, never blocks. */
+final class Queries {
+    private static final long DEFAULT_WAIT_MILLIS = 300_000;
+    private static final long MAX_WAIT_MILLIS = 600_000;
+
+    /** Clients allow a sixteenth more than they ask for. It spreads those who began together. */
+    private static final int JITTER = 16;
+
+    private static final Duration TO_CONFIRM_NAMES = Duration.ofSeconds(1);
+    private static final List<String> CHOOSING = List.of("tag", "passing", "node-meta", "filter");
+
+    private final Catalogs catalogs;
+    private final Waits waits;
+    private final Function<Topic, Answers> answers;
+    private final BooleanSupplier knowsLeader;
+    private final RandomGenerator random;
+
+    Queries(
+            Catalogs catalogs,
+            Waits waits,
+            Function<Topic, Answers> answers,
+            BooleanSupplier knowsLeader,
+            RandomGenerator random) {
+        this.catalogs = catalogs;
+        this.waits = waits;
+        this.answers = answers;
+        this.knowsLeader = knowsLeader;
+        this.random = random;
+    }
+
+    /** Callers share the answer: it may depend on the path, the choosing parameters and the right to discover, and on nothing else. */
+    CompletableFuture<HttpResponse> answer(Call call, Topic topic, Function<Seen, Object> answer, Need... needs) {
+        return await(call, topic, needs)
+                .thenCompose(seen -> answers.apply(topic)
+                        .shared(key(call, seen), topic.unchangedSince(seen.catalog()), () -> {
+                            Seen newest = catalogs.newest(seen);
+                            return new Answers.Made(topic.index(newest.catalog()), answer.apply(newest));
+                        })
+                        .thenApply(kept -> response(call, topic, seen, kept)));
+    }
+
+    /** The same of an answer for this caller alone. */
+    CompletableFuture<HttpResponse> answerAlone(Call call, Topic topic, Function<Seen, Object> answer, Need need) {
+        return await(call, topic, need)
+                .thenCompose(seen -> answers.apply(topic)
+                        .single(() ->
+                                response(call, topic, seen, new Answers.Kept(0, Answers.bytes(answer.apply(seen))))));
+    }
+
+    /** What to answer from, once the call has waited as it asks to. */
+    CompletableFuture<Seen> await(Call call, Topic topic, Need... needs) {
+        if (call.has("stale") && call.has("consistent")) {
+            throw Refusal.invalid("Cannot specify ?stale with ?consistent, conflicting semantics.");
+        }
+        long index = index(call.parameter("index"));
+        long waitMillis = waitMillis(call.parameter("wait"));
+        return read(call, topic, needs)
+                .thenCompose(seen -> index > topic.index(seen.catalog())
+                        ? catalogs.read(call.caller(), ReadOptions.LINEARIZABLE, needs)
+                        : completedFuture(seen))
+                .thenCompose(seen -> {
+                    // An index that is still ahead is of another server. Its client starts anew when it gets a lower
+                    // one.
+                    if (index > topic.index(seen.catalog()) || topic.unchangedSince(seen.catalog()) > index) {
+                        return completedFuture(seen);
+                    }
+                    return call.endAfter(
+                                    waitMillis + random.nextLong(waitMillis / JITTER + 1),
+                                    waits.add(topic, index, seen.catalog()))
+                            .thenCompose(woken -> read(call, topic, needs));
+                });
+    }
+
+    ResponseHeadersBuilder headers(HttpStatus status, Call call, Topic topic, Seen seen, long index) {
+        String confirmed = call.has("consistent") ? "consistent" : "leader";
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(status)
+                .addLong("X-Consul-Index", seen.from().rights().allow(Need.ANY_GRANT) ? index : 1)
+                .add("X-Consul-KnownLeader", Boolean.toString(knowsLeader.getAsBoolean()))
+                .addLong("X-Consul-LastContact", seen.from().ageMillis().orElse(0))
+                .add("X-Consul-Effective-Consistency", seen.from().ageMillis().isPresent() ? "stale" : confirmed);
+        if (topic.kind() != Topic.Kind.SERVICE && !seen.mayDiscover(Rule.ALL)) {
+            headers.add("X-Consul-Results-Filtered-By-ACLs", "true");
+        }
+        return call.has("cached") ? headers.add("X-Cache", "MISS") : headers;
+    }
+
+    static long waitMillis(String text) {
+        long millis = text.isEmpty() ? 0 : GoDuration.millis("wait time", text);
+        return millis == 0 ? DEFAULT_WAIT_MILLIS : Math.min(MAX_WAIT_MILLIS, millis);
+    }
+
+    private HttpResponse response(Call call, Topic topic, Seen seen, Answers.Kept answer) {
+        long index = Math.max(answer.index(), topic.index(seen.catalog()));
+        return HttpResponse.of(
+                headers(HttpStatus.OK, call, topic, seen, index)
+                        .contentType(MediaType.JSON)
+                        .build(),
+                HttpData.wrap(answer.json()));
+    }
+
+    private CompletableFuture<Seen> read(Call call, Topic topic, Need... needs) {
+        Caller caller = call.caller();
+        // Spring's health page asks for the names, and an error there makes healthy services report themselves sick.
+        boolean mustAnswer = topic.equals(Topic.NAMES) && !call.has("consistent");
+        if (call.has("stale") || topic.equals(Topic.NOTHING) || (mustAnswer && !knowsLeader.getAsBoolean())) {
+            return catalogs.read(caller, Catalogs.LOCAL, needs);
+        }
+        if (!mustAnswer) {
+            return catalogs.read(caller, ReadOptions.LINEARIZABLE, needs);
+        }
+        return catalogs.read(
+                        new Caller(caller.address(), TO_CONFIRM_NAMES, caller.credentials()),
+                        ReadOptions.LINEARIZABLE,
+                        needs)
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof DeniedException
+                        ? failedFuture(failure)
+                        : catalogs.read(caller, Catalogs.LOCAL, needs));
+    }
+
+    private static long index(String text) {
+        if (!text.matches("[0-9]{0,20}")) {
+            throw Refusal.invalid("Invalid index");
+        }
+        return new BigInteger('0' + text)
+                .min(BigInteger.valueOf(Long.MAX_VALUE))
+                .longValue();
+    }
+
+    /** As JSON, so that no value can pass for another part. */
+    private String key(Call call, Seen seen) {
+        return new String(
+                Answers.bytes(List.of(
+                        catalogs.generation(),
+                        call.route(),
+                        call.name(),
+                        CHOOSING.stream()
+                                .map(call.context().queryParams()::getAll)
+                                .toList(),
+                        seen.from().rights().shownIn(seen.catalog().namespace()))),
+                UTF_8);
+    }
+}

@@ -1,0 +1,71 @@
+package io.serviceregistry.node.consul;
+
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.http.Problem;
+import io.serviceregistry.node.http.Problems;
+import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.replication.NotProposedException;
+import io.serviceregistry.node.service.DeniedException;
+import io.serviceregistry.node.service.FeatureLevelTooLowException;
+import java.util.concurrent.RejectedExecutionException;
+
+/** An error in Consul's own words: a status and a line of plain text. */
+final class Refusal extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final int status;
+
+    Refusal(int status, String text) {
+        super(text, null, false, false);
+        this.status = status;
+    }
+
+    static Refusal invalid(String text) {
+        return new Refusal(400, text);
+    }
+
+    /** Of a {@code service} or a {@code check}. */
+    static Refusal unknown(String kind, String id) {
+        return new Refusal(
+                404,
+                "Unknown %s ID %s. Ensure that the %s ID is passed, not the %s name."
+                        .formatted(kind, Quoted.of(id), kind, kind));
+    }
+
+    /** Whatever was thrown. Consul's clients try again after a 500, and know neither 401 nor 503. */
+    static Refusal of(Throwable thrown) {
+        Throwable cause = Failures.cause(thrown);
+        if (cause instanceof Refusal refusal) {
+            return refusal;
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return new Refusal(429, "As many requests wait as may, or the node is stopping");
+        }
+        if (cause instanceof NoQuorumException
+                || (cause instanceof NotProposedException not
+                        && not.reason() == NotProposedException.Reason.NO_LEADER)) {
+            return new Refusal(500, "No cluster leader");
+        }
+        Problem problem = Problems.of(cause, Failures.Kind.READ);
+        if (cause instanceof DeniedException) {
+            return new Refusal(403, "Permission denied: " + problem.detail());
+        }
+        return new Refusal(
+                cause instanceof FeatureLevelTooLowException
+                        ? 500
+                        : Math.min(500, problem.status().code()),
+                problem.detail());
+    }
+
+    int status() {
+        return status;
+    }
+
+    HttpResponse toResponse() {
+        return HttpResponse.of(HttpStatus.valueOf(status), MediaType.PLAIN_TEXT_UTF_8, String.valueOf(getMessage()));
+    }
+}

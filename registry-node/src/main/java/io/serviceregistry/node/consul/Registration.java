@@ -1,0 +1,196 @@
+package io.serviceregistry.node.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.core.model.Check;
+import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.service.Fitting;
+import io.serviceregistry.node.service.InstanceDraft;
+import io.serviceregistry.node.service.LeaseTerms;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A service with its checks in Consul's terms, on its way to become an instance. */
+record Registration(
+        Document.Node node,
+        String name,
+        Document.Service service,
+        Map<String, String> meta,
+        List<Definition> checks,
+        Document.Maintenance maintenance) {
+    private static final Pattern ANY_ADDRESS = Pattern.compile("0\\.0\\.0\\.0|[0:]+");
+    private static final Pattern HOST = Pattern.compile("[\\w.~:-]*");
+    private static final Pattern NOT_OF_AN_ID = Pattern.compile("[^!-~]+|%");
+
+    /** The body of {@code agent/service/register}. */
+    static Registration ofAgent(Document.Node node, Fields body) {
+        Registration bare = read(node, body.text("Name"), body);
+        List<Fields> given = checksOf(body);
+        List<Definition> checks = new ArrayList<>();
+        for (Fields check : given) {
+            String id = "service:" + bare.service.id() + (given.size() == 1 ? "" : ":" + (checks.size() + 1));
+            checks.add(Definition.read(check, id, "Service '" + bare.name + "' check", node.address(), false));
+        }
+        body.requireAllRead("Token");
+        return bare.with(checks);
+    }
+
+    /** A service without its checks. */
+    static Registration read(Document.Node node, String name, Fields body) {
+        if (name.isEmpty()) {
+            throw Refusal.invalid("Missing service name");
+        }
+        if (Stream.of("Kind", "Connect", "Proxy").anyMatch(body::has)
+                || body.object("Connect").names("SidecarService")) {
+            throw Refusal.invalid("Connect is not served by this registry");
+        }
+        Fields weights = body.object("Weights");
+        Document.Service service = new Document.Service(
+                body.text("ID", name),
+                host("service", body.text("Address")),
+                body.number("Port", 0),
+                body.texts("Tags"),
+                Math.max(1, weights.number("Passing", 1)),
+                weights.isEmpty() ? 1 : weights.number("Warning", 0),
+                body.flag("EnableTagOverride"),
+                body.map("TaggedAddresses", (field, value) -> address(new Fields(field, value))));
+        return new Registration(
+                node, name, service, body.map("Meta", Fields::text), List.of(), Document.Maintenance.NONE);
+    }
+
+    /** An instance as it stands, to be registered with other checks. */
+    static Registration of(Listing listing) {
+        Document document = listing.document();
+        if (!listing.isOfThisDoor() || document.copied()) {
+            throw Refusal.invalid("The checks of " + Quoted.of(listing.id()) + " are defined where it was registered");
+        }
+        return new Registration(
+                document.node(),
+                listing.name(),
+                document.service(),
+                listing.spec().metadata(),
+                Definition.of(listing),
+                listing.maintenance());
+    }
+
+    static List<Fields> checksOf(Fields body) {
+        return Stream.concat(
+                        Stream.of(body.object("Check")).filter(check -> !check.isEmpty()),
+                        body.objects("Checks").stream())
+                .toList();
+    }
+
+    /** Of a {@code service} or a {@code node}, without brackets. */
+    static String host(String of, String address) {
+        String host = address.strip().replaceFirst("^\\[(.*)]$", "$1");
+        if (ANY_ADDRESS.matcher(host).matches() || !HOST.matcher(host).matches()) {
+            throw Refusal.invalid("Invalid " + of + " address: " + Quoted.of(address));
+        }
+        return host;
+    }
+
+    Registration with(List<Definition> others) {
+        return new Registration(node, name, service, meta, others, maintenance);
+    }
+
+    Registration with(Document.Maintenance other) {
+        return new Registration(node, name, service, meta, checks, other);
+    }
+
+    /** In place of a former one, of whose checks those that are not defined again stay if they are {@code kept}. */
+    Registration after(List<Definition> former, Predicate<Definition> kept) {
+        Set<String> ids = checks.stream().map(check -> check.label().id()).collect(Collectors.toSet());
+        return with(Stream.concat(
+                        former.stream()
+                                .filter(kept)
+                                .filter(old -> !ids.contains(old.label().id())),
+                        checks.stream().map(check -> check.after(former)))
+                .toList());
+    }
+
+    InstanceKey key(String namespace) {
+        return InstanceKey.of(namespace, name, encoded(node.name()).replace("/", "%2F") + '/' + encoded(service.id()));
+    }
+
+    /** Tags that do not fit an instance, such as the rules of fabio and Traefik, are seen through this door alone. */
+    InstanceDraft toDraft(String namespace, boolean copied) {
+        Document document = new Document(
+                node, service, checks.stream().map(Definition::label).toList(), maintenance, copied);
+        if (document.checks().stream().map(Document.Label::id).distinct().count() < checks.size()) {
+            throw Refusal.invalid("Invalid check: two checks have one CheckID");
+        }
+        String primary = primary(document.host());
+        List<Endpoint> endpoints = new ArrayList<>(List.of(new Endpoint("", primary)));
+        List<Check> named = new ArrayList<>();
+        for (Definition check : checks) {
+            String key = check.label().key(named.size());
+            String endpoint = check.target().isEmpty() || check.target().equals(primary) ? "" : "check-" + key;
+            if (!endpoint.isEmpty()) {
+                endpoints.add(new Endpoint(endpoint, check.target()));
+            }
+            named.add(check.toCheck(key, endpoint));
+        }
+        String zone = meta.getOrDefault("zone", node.meta().getOrDefault("zone", ""));
+        return new InstanceDraft(
+                key(namespace),
+                endpoints,
+                meta,
+                Fitting.tags(service.tags().stream()),
+                Fitting.zone(zone),
+                Weights.inTheRegistry(service.passing()),
+                maintenance.status(),
+                named,
+                lease(),
+                document.toOrigin());
+    }
+
+    /** Consul knows no schemes. A service without a port has that of the scheme, so that other doors have its host. */
+    private String primary(String host) {
+        boolean secure = Boolean.parseBoolean(meta.get("secure"));
+        int usualPort = secure ? 443 : 80;
+        String at = "://" + new Address(host, service.port() == 0 ? usualPort : service.port());
+        return checks.stream()
+                .map(Definition::target)
+                .filter(target -> target.startsWith("grpc") && target.endsWith(at))
+                .findFirst()
+                .orElse((secure ? "https" : "http") + at);
+    }
+
+    /** A lapsed instance stays unless its owner says otherwise: Spring Cloud Consul 5 never registers a second time. */
+    private LeaseTerms lease() {
+        List<Definition> ttls =
+                checks.stream().filter(check -> check.ttlMillis() != 0).toList();
+        if (ttls.size() > 1) {
+            throw Refusal.invalid(
+                    "Invalid check: a second TTL check is not served, as the TTL check is the lease of the service");
+        }
+        return ttls.stream()
+                .findAny()
+                .map(ttl -> new LeaseTerms(
+                        Math.max(LeaseTerms.MIN_TTL_MILLIS, ttl.ttlMillis()),
+                        false,
+                        ttl.removeAfterMillis(),
+                        ttl.removeAfterMillis() == 0))
+                .orElse(new LeaseTerms(null, true, null, true));
+    }
+
+    private static Address address(Fields tagged) {
+        return new Address(tagged.text("Address"), tagged.number("Port", 0));
+    }
+
+    private static String encoded(String text) {
+        return NOT_OF_AN_ID
+                .matcher(text)
+                .replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20"));
+    }
+}

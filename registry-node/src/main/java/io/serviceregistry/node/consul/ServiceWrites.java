@@ -1,0 +1,222 @@
+package io.serviceregistry.node.consul;
+
+import io.serviceregistry.node.config.ConsulConfig;
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.service.Caller;
+import io.serviceregistry.node.service.InstanceDraft;
+import io.serviceregistry.node.service.Registrations;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Registers and deregisters services and their checks, by {@code /v1/agent} and by {@code /v1/catalog}. */
+record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfig config) {
+    /** That are asked whether their node is in maintenance: more than a host has, fewer than a fleet behind one address. */
+    private static final int MAX_NEIGHBOURS = 256;
+
+    CompletableFuture<Void> register(Call call) {
+        Registration registration = Registration.ofAgent(call.node(), call.body());
+        boolean keep = !call.flag("replace-existing-checks");
+        return attempts.insist(
+                call,
+                seen -> register(
+                        call, seen, registration, check -> keep && check.label().added()));
+    }
+
+    CompletableFuture<Void> deregister(Call call) {
+        return attempts.write(
+                call, seen -> remove(call, service(seen, call.node().name(), call.name())));
+    }
+
+    CompletableFuture<Void> registerCheck(Call call) {
+        Fields body = call.body();
+        String name = body.text("Name");
+        String serviceId = body.text("ServiceID");
+        if (name.isEmpty() || serviceId.isEmpty()) {
+            throw Refusal.invalid(
+                    name.isEmpty() ? "Missing check name" : "Missing ServiceID: checks of nodes are not served");
+        }
+        Definition check = Definition.read(body, name, name, call.node().address(), true);
+        return attempts.write(
+                call, seen -> addChecks(call, seen, service(seen, call.node().name(), serviceId), List.of(check)));
+    }
+
+    CompletableFuture<Void> deregisterCheck(Call call) {
+        return attempts.write(
+                call,
+                seen -> removeCheck(
+                        call,
+                        seen,
+                        seen.findByCheck(call.node().name(), call.name())
+                                .orElseThrow(() -> Refusal.unknown("check", call.name())),
+                        call.name()));
+    }
+
+    CompletableFuture<Void> registerInCatalog(Call call) {
+        Fields body = call.body();
+        String node = node(body);
+        List<Fields> given = Registration.checksOf(body);
+        List<Definition> checks = given.stream().map(Definition::stated).toList();
+        Fields service = body.object("Service");
+        List<String> ids = Stream.concat(
+                        Stream.of(service.text("ID", service.text("Service"))),
+                        given.stream().map(check -> check.text("ServiceID")))
+                .filter(id -> !id.isEmpty())
+                .distinct()
+                .toList();
+        if (ids.size() != 1) {
+            throw Refusal.invalid(
+                    "One service, or checks of one, are expected: nodes without a service are not served");
+        }
+        if (service.isEmpty()) {
+            return attempts.write(call, seen -> addChecks(call, seen, service(seen, node, ids.get(0)), checks));
+        }
+        if (body.text("Address", service.text("Address")).isEmpty()) {
+            throw Refusal.invalid("Must provide address");
+        }
+        Registration registration = Registration.read(
+                        new Document.Node(
+                                node,
+                                Registration.host("node", body.text("Address")),
+                                body.map("NodeMeta", Fields::text)),
+                        service.text("Service"),
+                        service)
+                .with(checks);
+        return attempts.write(call, seen -> register(call, seen, registration, check -> true));
+    }
+
+    /** What is not there counts as removed. */
+    CompletableFuture<Void> deregisterInCatalog(Call call) {
+        Fields body = call.body();
+        String node = node(body);
+        String serviceId = body.text("ServiceID");
+        String checkId = body.text("CheckID");
+        // A misspelt ServiceID would take the whole node.
+        body.requireAllRead("Address", "Token", "WriteRequest");
+        return attempts.write(call, seen -> {
+            if (serviceId.isEmpty() && !checkId.isEmpty()) {
+                return Attempts.each(
+                        seen.findByCheck(node, checkId).stream(), listing -> removeCheck(call, seen, listing, checkId));
+            }
+            return Attempts.each(
+                    serviceId.isEmpty() ? seen.wholeNode(node) : seen.find(node, serviceId).stream(),
+                    listing -> remove(call, listing));
+        });
+    }
+
+    static Listing service(Seen seen, String node, String id) {
+        return seen.find(node, id).orElseThrow(() -> Refusal.unknown("service", id));
+    }
+
+    /** As at an agent, maintenance outlasts a new registration, and an id that comes under another name leaves the old one. */
+    private CompletableFuture<?> register(Call call, Seen seen, Registration given, Predicate<Definition> kept) {
+        Catalog catalog = seen.catalog();
+        String node = given.node().name();
+        List<Listing> former = seen.writable(
+                        catalog.withId(node, given.service().id()))
+                .filter(Listing::isOfThisDoor)
+                .toList();
+        List<Listing> renamed = former.stream()
+                .filter(old ->
+                        !old.name().equals(given.name()) && !old.document().copied())
+                .toList();
+        Registration registration = former.stream()
+                .filter(old ->
+                        old.name().equals(given.name()) && !old.document().copied())
+                .findAny()
+                .map(old -> given.after(Definition.of(old), kept).with(old.maintenance()))
+                .orElseGet(() -> given.with(new Document.Maintenance("", maintenanceOf(node, seen))));
+        return put(call, seen, registration)
+                .thenCompose(done -> Attempts.each(renamed.stream(), old -> remove(call, old)));
+    }
+
+    /** Of an instance that the caller may register: nobody else's word keeps his service out. */
+    private static String maintenanceOf(String node, Seen seen) {
+        return seen.catalog()
+                .ofNode(node)
+                .limit(MAX_NEIGHBOURS)
+                .filter(other -> other.isOfThisDoor() && seen.may(Verb.REGISTER, other))
+                .map(other -> other.maintenance().ofNode())
+                .findAny()
+                .orElse("");
+    }
+
+    private CompletableFuture<?> addChecks(Call call, Seen seen, Listing listing, List<Definition> checks) {
+        Registration now = Registration.of(listing);
+        return redefine(call, seen, now.with(checks).after(now.checks(), check -> true));
+    }
+
+    private CompletableFuture<?> removeCheck(Call call, Seen seen, Listing listing, String checkId) {
+        Registration now = Registration.of(listing);
+        return redefine(
+                call,
+                seen,
+                now.with(now.checks().stream()
+                        .filter(check -> !check.label().id().equals(checkId))
+                        .toList()));
+    }
+
+    /**
+     * Checks bring endpoints and a TTL with them, which only a registration can change. It has no condition that the instance is still
+     * there: one that has replaced nothing has overtaken a deregistration, and is taken back.
+     */
+    private CompletableFuture<?> redefine(Call call, Seen seen, Registration registration) {
+        InstanceKey key = registration.key(seen.catalog().namespace());
+        return put(call, seen, registration)
+                .thenCompose(granted -> attempts.write(
+                        call,
+                        after -> Attempts.each(
+                                after.catalog().view().find(key).stream()
+                                        .map(Listing::of)
+                                        .filter(now -> isRevived(now, granted.leaseId())),
+                                revived -> remove(call, revived))));
+    }
+
+    private static boolean isRevived(Listing listing, long leaseId) {
+        return listing.leaseId() == leaseId && listing.view().instance().reason() == ChangeReason.REGISTERED;
+    }
+
+    private CompletableFuture<Registrations.Registered> put(Call call, Seen seen, Registration registration) {
+        Catalog catalog = seen.catalog();
+        for (Definition check : registration.checks()) {
+            if (seen.findByCheck(registration.node().name(), check.label().id())
+                    .filter(other -> !other.id().equals(registration.service().id()))
+                    .isPresent()) {
+                throw Refusal.invalid("Invalid check: another service of this node has the CheckID "
+                        + Quoted.of(check.label().id()));
+            }
+        }
+        return replace(registrations, call.caller(), catalog, registration.toDraft(catalog.namespace(), false));
+    }
+
+    /** Registers, unless somebody has done so since the catalog was seen. */
+    static CompletableFuture<Registrations.Registered> replace(
+            Registrations registrations, Caller caller, Catalog seen, InstanceDraft draft) {
+        long leaseId = seen.view()
+                .find(draft.key())
+                .map(found -> found.instance().leaseId())
+                .orElse(0L);
+        return registrations.register(
+                caller, null, draft, leaseId == 0 ? Condition.IF_ABSENT : Condition.PREVIOUS_LEASE, leaseId);
+    }
+
+    private CompletableFuture<?> remove(Call call, Listing listing) {
+        if (config.bridge().isPresent()) {
+            listing.requireOriginal();
+        }
+        return registrations.deregister(call.caller(), null, listing.key(), listing.leaseId());
+    }
+
+    private String node(Fields body) {
+        ConsulRoutes.requireDatacenter(body.text("Datacenter"), config.datacenter());
+        if (body.text("Node").isEmpty()) {
+            throw Refusal.invalid("Must provide node");
+        }
+        return body.text("Node");
+    }
+}

@@ -1,0 +1,51 @@
+package io.serviceregistry.node.consul;
+
+import io.serviceregistry.node.service.CatalogReads;
+
+/**
+ * What a query is about, which decides its {@code X-Consul-Index} and what ends its wait.
+ *
+ * <p>The index follows from the state alone, so all nodes tell the same and it never goes back: the revision of a service's last change,
+ * and for all else the revision of the state that answers. It is one more than that revision, as clients take 0 for an error.
+ */
+record Topic(Kind kind, String name) {
+    static final Topic NAMES = new Topic(Kind.NAMES, "");
+    static final Topic EVERYTHING = new Topic(Kind.EVERYTHING, "");
+    static final Topic NOTHING = new Topic(Kind.NOTHING, "");
+
+    enum Kind {
+        SERVICE,
+        NODE,
+        NAMES,
+        EVERYTHING,
+        NOTHING
+    }
+
+    static long indexOf(long revision) {
+        return revision + 1;
+    }
+
+    long index(Catalog catalog) {
+        long own = kind == Kind.SERVICE ? catalog.modifiedRevision(name) : 0;
+        return indexOf(own != 0 || kind == Kind.NOTHING ? own : catalog.revision());
+    }
+
+    /** Who was told this index or a higher one has the answer that he would get now. Never above {@link #index}. */
+    long unchangedSince(Catalog catalog) {
+        Catalog.Marks marks = catalog.marks();
+        long rights = CatalogReads.rightsRevision(catalog.view());
+        return indexOf(
+                switch (kind) {
+                    case SERVICE ->
+                        catalog.meantBy(name).stream()
+                                .mapToLong(catalog::modifiedRevision)
+                                .reduce(
+                                        catalog.modifiedRevision(name) != 0 ? 0 : Math.max(rights, marks.vanished()),
+                                        Math::max);
+                    case NODE -> Math.max(rights, marks.nodes().getOrDefault(name, marks.vanished()));
+                    case NAMES -> Math.max(rights, marks.names());
+                    case EVERYTHING -> Math.max(rights, marks.anything());
+                    case NOTHING -> 0;
+                });
+    }
+}

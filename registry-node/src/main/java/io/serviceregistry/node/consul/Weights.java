@@ -1,0 +1,33 @@
+package io.serviceregistry.node.consul;
+
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.service.Fitting;
+
+/**
+ * Consul's usual weight is 1 and the registry's is 100, and one service may have instances of both. So Consul's count a hundredfold, and
+ * are shown as they were given unless that would spoil the ratios within the service.
+ */
+record Weights(int passing, int warning) {
+    private static final int UNIT = InstanceSpec.DEFAULT_WEIGHT;
+    private static final int MAX_OF_CONSUL = 65_535;
+
+    static long inTheRegistry(long passing) {
+        return Fitting.weight(passing * UNIT);
+    }
+
+    /** True when it lies between two of Consul's. */
+    static boolean isFine(int weight) {
+        return weight % UNIT != 0;
+    }
+
+    /** {@code fine} is whether any weight of the service is. */
+    static Weights of(Listing listing, boolean fine) {
+        Document.Service given = listing.document().service();
+        int weight = listing.spec().weight();
+        if (!fine && weight == inTheRegistry(given.passing())) {
+            return new Weights(given.passing(), given.warning());
+        }
+        int passing = Math.min(MAX_OF_CONSUL, fine ? weight : weight / UNIT);
+        return new Weights(passing, (int) Math.min(MAX_OF_CONSUL, (long) passing * given.warning() / given.passing()));
+    }
+}
