@@ -186,13 +186,23 @@ eureka:
   # http://user:password@eureka-1:8761/eureka
   peers: ""
 
-# For clients of Consul.
+# For clients of Consul: /v1/agent, /v1/catalog, /v1/health and /v1/status. KV, sessions and Connect are not served.
+#  - An instance has the id NODE/ID. NODE is the caller's address, the header X-Registry-Node, or NAME of the prefix /_node/NAME.
+#    An instance of another door has its host as its node.
+#  - A TTL check is the lease. HTTP, TCP and gRPC checks are run by the cluster; localhost in them means the caller's address.
+#  - Refused with 400: a second TTL check, checks of nodes, scripts and other kinds, Body, TLSServerName, FailuresBeforeWarning,
+#    and "matches" in a filter. A TTL above 24h and Meta above 8 KiB too. ?near orders nothing.
+#  - A TTL and an Interval are at least 1s, a Timeout at most 60s, DeregisterCriticalServiceAfter between 1m and 7 days.
+#  - Maintenance is the status OUT_OF_SERVICE, Meta.zone the zone, Meta.secure=true means https, and a weight of 1 is 100 here.
+#  - As many blocking queries may wait as watch.max-watches says.
 consul:
   enabled: false
   # 0 means the HTTP port; Consul's is 8500.
   port: 0                       # 0..65535
   namespace: default
-  # The URL of a Consul agent to exchange catalogs with.
+  # The URL of a Consul agent to exchange catalogs with, the same on every node: http://:TOKEN@consul-1:8500. The token must write
+  # all services and nodes. Whoever may register in Consul then registers here. Copies in Consul stand on nodes named registry-*.
+  # Copies stay as they are when the bridge is taken away; PUT /v1/catalog/deregister removes them on either side.
   bridge: ""
   # In answers, and in names of DNS.
   datacenter: dc1

@@ -148,7 +148,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule httpLibraryStaysInHttp = noClasses()
             .that()
-            .resideOutsideOfPackages(NODE + "http..", NODE + "boot..")
+            .resideOutsideOfPackages(NODE + "http..", NODE + "boot..", NODE + "consul..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.linecorp.armeria..")
@@ -453,7 +453,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule doorsCallUseCases = noClasses()
             .that()
-            .resideInAnyPackage(NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..")
+            .resideInAnyPackage(NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..", NODE + "consul..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(NODE + "boot..", NODE + "core.state..", NODE + "lease..", NODE + "raft..")

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.connection.Rooms;
+import io.serviceregistry.node.consul.ConsulDoor;
 import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
@@ -64,6 +65,11 @@ record NodeDoors(
                 threads.rpc()));
         HttpPorts http = new HttpPorts(config, tls, rooms);
         http.add(() -> routes(api));
+        http.add(config.consul().door(), () -> {
+            ConsulDoor consul = consul();
+            doors.add(consul);
+            return consul.routes();
+        });
         doors.addAll(http.servers(List.of(new BrowserRules(cluster, tls.mode()), new PacedAnswers(answers)), calls));
         return doors.stream();
     }
@@ -80,6 +86,20 @@ record NodeDoors(
                         useCases.administration()::self,
                         new Random(new SecureRandom().nextLong())),
                 new UiRoutes(cluster, tls.mode()));
+    }
+
+    private ConsulDoor consul() {
+        return new ConsulDoor(
+                config.consul(),
+                config.watch().maxWatches(),
+                new ConsulDoor.Surroundings(
+                        useCases,
+                        gate,
+                        cluster,
+                        consensus,
+                        clock,
+                        task -> NodeThreads.named(config.node().id() + '-' + task),
+                        new Random(new SecureRandom().nextLong())));
     }
 
     /** Some are made at a time, one on each thread, and together they are to leave the registry most of the heap. */

@@ -73,6 +73,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -101,7 +102,10 @@ public final class TestedDoor implements AutoCloseable {
     public volatile OptionalLong ageMillis = OptionalLong.of(250);
     volatile Duration lastReadBudget = Duration.ZERO;
     /** What the node hears of only when it asks the leader. */
-    volatile Runnable beforeBarrier = () -> {};
+    public volatile Runnable beforeBarrier = () -> {};
+    /** What happens between two steps of a call. */
+    public volatile Consumer<Action> atTheGate = action -> {};
+
     /** Who asked the gate for what, in which order. */
     public final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
 
@@ -119,6 +123,7 @@ public final class TestedDoor implements AutoCloseable {
             (nodeId, timeout) -> CompletableFuture.failedFuture(new IllegalStateException("away")),
             clock);
     private final Executor backupThreads = task -> new Thread(task, "backup").start();
+    public final UseCases useCases;
     public final List<BindableService> services;
     final GrpcServer server;
     public final PeerServer peers;
@@ -132,8 +137,10 @@ public final class TestedDoor implements AutoCloseable {
     private TestedDoor(BudgetConfig budgets, LimitsConfig limits, ForwardedWrites forwarded, ReadIndexes readIndexes)
             throws Exception {
         Auth auth = Gates.auth(Gates.OPEN, budgets, clock);
-        admission = new AdmissionControl(
-                readiness, auth, log.views(), this::await, (caller, action) -> asked.add(new Asked(caller, action)));
+        admission = new AdmissionControl(readiness, auth, log.views(), this::await, (caller, action) -> {
+            asked.add(new Asked(caller, action));
+            atTheGate.accept(action);
+        });
         barrier.complete(log.views().current());
         log.tell(changes -> hub.changed(List.of(changes)), hub::restored);
         Submissions submissions = new Submissions(
@@ -149,7 +156,7 @@ public final class TestedDoor implements AutoCloseable {
                 submissions,
                 admission,
                 timer);
-        UseCases useCases = new UseCases(
+        useCases = new UseCases(
                 new Registrations(submissions, log, admission),
                 new Discovery("local", reads, admission),
                 new Watches("local", reads, admission, hub),
