@@ -1,0 +1,56 @@
+package io.serviceregistry.node.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The door for Consul's clients on real nodes, beside the REST API. The third node has it switched off. */
+class ConsulClusterTest {
+    @Test
+    void aServiceLivesAcrossNodesAndNoPathOfRestIsTaken(@TempDir Path directory) throws Exception {
+        try (NodesInOneJvm nodes =
+                new NodesInOneJvm(3, directory, id -> "consul: {enabled: " + !id.equals("n3") + '}')) {
+            NodesHttp http = new NodesHttp(nodes);
+            served(http, "PUT n1 /v1/agent/service/register {\"Name\":\"web\",\"Check\":{\"TTL\":\"1h\"}}");
+            served(http, "PUT n2 /v1/agent/check/pass/service:web");
+            assertThat(served(http, "GET n3 /v1/namespaces/default/services/web/instances"))
+                    .contains("127.0.0.1/web");
+            assertThat(served(http, "GET n1 /v1/health/service/web?passing")).contains("service:web");
+            assertThat(served(http, "GET n1 /v1/status")).contains("n1");
+            assertThat(http.status("GET", "n3", "/v1/status/leader", "")).isEqualTo(404);
+
+            List<String> ofRest = nodes.routes("n3");
+            assertThat(nodes.routes("n1").stream().filter(route -> route.endsWith("/*") && !ofRest.contains(route)))
+                    .contains("/v1/agent/*", "/v1/status/leader/*")
+                    .allSatisfy(root -> assertThat(ofRest).noneMatch(route -> isAtOrBelow(route, root)));
+        }
+    }
+
+    private static boolean isAtOrBelow(String route, String root) {
+        String[] parts = route.substring(route.indexOf('/')).split("/", -1);
+        String[] ofRoot = root.replace("/*", "").split("/", -1);
+        return parts.length >= ofRoot.length
+                && IntStream.range(0, ofRoot.length)
+                        .allMatch(i -> parts[i].equals(ofRoot[i]) || parts[i].startsWith(":"));
+    }
+
+    /** Asks again through an election, but takes no 404. */
+    private static String served(NodesHttp http, String line) {
+        String[] parts = line.split(" ", 4);
+        HttpResponse<String> answer = await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(2))
+                .ignoreExceptions()
+                .until(
+                        () -> http.send(parts[0], parts[1], parts[2], parts.length == 4 ? parts[3] : ""),
+                        each -> each.statusCode() < 500);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return answer.body();
+    }
+}

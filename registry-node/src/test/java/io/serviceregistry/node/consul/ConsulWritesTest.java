@@ -1,0 +1,300 @@
+package io.serviceregistry.node.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.core.command.DeregisterInstance;
+import io.serviceregistry.node.core.command.SetOverride;
+import io.serviceregistry.node.core.model.EffectiveStatus;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.rpc.TestedDoor;
+import io.serviceregistry.node.service.Action;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What Consul's clients write. */
+class ConsulWritesTest {
+    private static final String WEB = "'Name':'web','Port':80,'Check':{'TTL':'9s'}";
+
+    private final Agent agent = new Agent();
+
+    ConsulWritesTest() throws Exception {}
+
+    @AfterEach
+    void close() throws Exception {
+        agent.close();
+    }
+
+    @Test
+    void anIdIsUniqueWithinItsNode() throws Exception {
+        agent.register(WEB);
+        agent.register(WEB, "X-Registry-Node", "b");
+        agent.put("/_node/c/v1/agent/service/register {" + WEB + '}');
+        agent.put("/_node/b/v1/agent/service/deregister/web");
+        assertThat(agent.instances("web"))
+                .extracting(each -> each.instance().key().instanceId())
+                .containsExactly("127.0.0.1/web", "c/web");
+
+        agent.register("'Name':'shop','ID':'web'");
+        assertThat(agent.all("Service", "agent/services")).containsExactly("shop");
+        assertThat(agent.instances("web")).hasSize(1);
+    }
+
+    @Test
+    void aServiceComesBackWholeAndOtherDoorsSeeWhatFits() throws Exception {
+        String given = """
+                'ID':'a/b ü','Address':'fd00::7','Port':443,'Tags':['z','urlprefix-/ strip=/x','a'],'Meta':{'zone':'eu','secure':'true'},
+                'Weights':{'Passing':7,'Warning':0},'EnableTagOverride':true,'TaggedAddresses':{'wan':{'Address':'h','Port':1}}""";
+        agent.register("'Name':'web'," + given);
+
+        assertThat(agent.get("agent/service/a/b%20%C3%BC").properties())
+                .containsAll(Agent.json('{' + given + '}').properties());
+        InstanceSpec spec = agent.spec("web");
+        assertThat(List.of(
+                        spec.key().instanceId(),
+                        spec.endpoints().get(0).uri(),
+                        spec.tags(),
+                        spec.zone(),
+                        spec.weight()))
+                .hasToString("[127.0.0.1/a/b%20%C3%BC, https://[fd00::7]:443, [a, z], eu, 700]");
+    }
+
+    @Test
+    void aTtlCheckIsTheLeaseAndItsServiceOutlastsALapse() throws Exception {
+        agent.register(WEB);
+        assertThat(health()).isEqualTo("503 critical");
+        agent.put("agent/check/warn/service:web?note=" + "%C3%BC".repeat(600));
+        assertThat(health()).isEqualTo("429 warning");
+        agent.put("agent/check/update/service:web {'Status':'passing','Output':'fine'}");
+        assertThat(agent.all("Output", "agent/checks")).containsExactly("fine");
+
+        agent.pass(Duration.ofMinutes(1));
+        agent.pass(Duration.ofMinutes(2));
+        assertThat(agent.all("Output", "health/state/critical")).containsExactly("TTL expired");
+        agent.put("agent/check/pass/service:web");
+        assertThat(health()).isEqualTo("200 passing");
+        agent.put("agent/check/fail/service:web");
+        assertThat(agent.instances("web").get(0).status()).isEqualTo(EffectiveStatus.DOWN);
+    }
+
+    @Test
+    void aServiceThatAsksForItIsRemovedAfterAMinuteAtLeast() {
+        agent.register("'name':'web','check':{'ttl':'1.5s','deregister_critical_service_after':'1s'}");
+        assertThat(agent.spec("web").ttlMillis()).isEqualTo(1_500);
+        assertThat(agent.spec("web").removeAfterMillis()).isEqualTo(60_000);
+        assertThat(agent.spec("web").checks().get(0).removeAfterMillis()).isEqualTo(60_000);
+    }
+
+    @Test
+    void otherChecksBecomeProbesOfEndpoints() throws Exception {
+        agent.register("""
+                'Name':'web','Address':'h','Port':80,'Checks':[{'HTTP':'http://h/up?x','Interval':'3s','Header':{'Key':['secret']}},
+                {'TCP':'h:81','Timeout':'5m','DeregisterCriticalServiceAfter':'720h','Interval':'3s'},{'GRPC':'h:82/pay','GRPCUseTLS':true,'Interval':'1m','FailuresBeforeCritical':2}]""");
+        agent.put("agent/check/deregister/service:web:2");
+        agent.put("agent/check/register {'Name':'port','ServiceID':'web','TCP':'h:83','Interval':'5s'}");
+
+        InstanceSpec spec = agent.spec("web");
+        assertThat(spec.checks().stream()
+                        .map(check -> Objects.requireNonNull(check.probe()))
+                        .map(probe -> probe.findTarget(spec.endpoints())
+                                        .orElseThrow()
+                                        .uri()
+                                + List.of(probe.path(), probe.intervalMillis(), probe.failures(), probe.headers())))
+                .containsExactly(
+                        "grpcs://h:82[pay, 60000, 2, {}]",
+                        "http://h:80[/up?x, 3000, 1, {Key=secret}]",
+                        "tcp://h:83[, 5000, 1, {}]");
+        assertThat(spec.ttlMillis()).isEqualTo(InstanceSpec.NO_TTL);
+        assertThat(spec.origin() + agent.ask("GET health/service/web")).doesNotContain("secret");
+        assertThat(agent.ask("PUT agent/check/pass/port")).startsWith("400").contains("TTL");
+    }
+
+    @Test
+    void aNewRegistrationKeepsStatusMaintenanceAndAddedChecks() throws Exception {
+        agent.register(WEB);
+        agent.put("agent/check/pass/service:web");
+        agent.put("agent/check/register {'Name':'port','ServiceID':'web','TCP':'h:1','Interval':'5s'}");
+        agent.put("agent/service/maintenance/web?enable=true&reason=upgrade");
+        agent.register(WEB);
+        assertThat(agent.all("CheckID", "health/state/critical")).containsExactly("port", "_service_maintenance:web");
+        assertThat(agent.all("Name", "health/checks/web")).contains("Service Maintenance Mode");
+        assertThat(agent.all("Notes", "health/checks/web")).contains("upgrade");
+
+        agent.put("agent/service/register?replace-existing-checks {" + WEB + '}');
+        agent.put("agent/service/maintenance/web?enable=false");
+        assertThat(health()).isEqualTo("200 passing");
+    }
+
+    @Test
+    void theMaintenanceOfANodeHoldsForNewServicesAndLeavesTheirOwn() throws Exception {
+        agent.register("'Name':'db'");
+        agent.put("agent/service/maintenance/db?enable=true");
+        agent.put("agent/maintenance?enable=true");
+        agent.register("'Name':'web'");
+        assertThat(health()).isEqualTo("503 maintenance");
+        assertThat(agent.all("CheckID", "health/node/127.0.0.1")).containsOnlyOnce("_node_maintenance");
+
+        agent.put("agent/maintenance?enable=false");
+        assertThat(health()).isEqualTo("200 passing");
+        assertThat(agent.spec("db").status()).isEqualTo(Status.OUT_OF_SERVICE);
+    }
+
+    @Test
+    void theCatalogTakesServicesOfAnyNode() throws Exception {
+        for (String id : List.of("a", "b")) {
+            agent.put(
+                    "catalog/register {'Node':'ext','Address':'h','NodeMeta':{'r':'1'},'Service':{'Service':'db','ID':'"
+                            + id + "'}}");
+        }
+        agent.put("catalog/register {'Node':'ext','Check':{'CheckID':'c','ServiceID':'a','Status':'warning'}}");
+        assertThat(agent.all("ServiceID", "health/service/db?passing&node-meta=r:1"))
+                .containsExactly("b");
+        assertThat(agent.get("health/service/db?node-meta=r:2")).isEmpty();
+        agent.put("catalog/deregister {'Node':'ext','CheckID':'c'}");
+        agent.put("catalog/deregister {'Node':'ext','ServiceID':'b'}");
+        assertThat(agent.all("ServiceID", "health/service/db?passing")).containsExactly("a");
+        agent.put("catalog/deregister {'Node':'ext'}");
+        assertThat(agent.ask("GET catalog/node/ext")).isEqualTo("200 null");
+    }
+
+    @Test
+    void aNodeThatIsBehindKnowsWhatAnotherHasRegistered() {
+        agent.register(WEB);
+        InstanceSpec spec = agent.spec("web");
+        for (String line : List.of(
+                "PUT agent/check/pass/service:web", "GET agent/service/web", "PUT agent/service/deregister/web")) {
+            agent.node.operate(new DeregisterInstance(spec.key(), 0));
+            agent.node.beforeBarrier = () -> agent.add(spec.toBuilder());
+            assertThat(agent.ask(line)).as(line).startsWith("200");
+        }
+    }
+
+    @Test
+    void aChangeOfChecksBringsNoDeregisteredServiceBack() {
+        agent.register(WEB);
+        InstanceKey key = agent.spec("web").key();
+        AtomicBoolean left = new AtomicBoolean();
+        agent.node.atTheGate = action -> {
+            if (action == Action.REGISTER && !left.getAndSet(true)) {
+                agent.node.operate(new DeregisterInstance(key, 0));
+            }
+        };
+        agent.put("agent/check/deregister/service:web");
+        assertThat(agent.instances("web")).isEmpty();
+    }
+
+    @Test
+    void noWriteSpendsTheBudgetOfLookups() {
+        agent.register(WEB);
+        agent.put("agent/check/pass/service:web");
+        assertThat(agent.node.asked).extracting(TestedDoor.Asked::action).doesNotContain(Action.READ);
+    }
+
+    @Test
+    void aRegistrationWaitsForALeader() {
+        AtomicInteger looks = new AtomicInteger();
+        agent.node.beforeBarrier = () -> {
+            if (looks.incrementAndGet() == 1) {
+                throw new NoQuorumException("nobody leads");
+            }
+        };
+        agent.register(WEB);
+        assertThat(agent.instances("web")).hasSize(1);
+    }
+
+    @Test
+    void anInstanceOfAnotherDoorIsRenewedTakenOutAndRemoved() {
+        agent.add(Agent.foreign("web", "web").ttlMillis(9_000));
+        agent.pass(Duration.ofMinutes(1));
+        agent.put("agent/check/pass/service:web");
+        agent.put("agent/service/maintenance/web?enable=true");
+        assertThat(health()).isEqualTo("503 maintenance");
+        agent.node.operate(new SetOverride(OverrideScope.of(agent.spec("web").key()), Status.DRAINING, "", "", 0));
+        agent.put("agent/service/maintenance/web?enable=false");
+        assertThat(health()).isEqualTo("200 passing");
+        agent.put("agent/service/deregister/web");
+        assertThat(agent.instances("web")).isEmpty();
+    }
+
+    @Test
+    void noWebPageWrites() {
+        agent.register(WEB);
+        String path = " agent/service/deregister/web";
+        assertThat(agent.ask("GET" + path, "User-Agent", "Mozilla/5.0")).startsWith("405");
+        assertThat(agent.ask("GET" + path, "User-Agent", "python", "Accept-Language", "en"))
+                .startsWith("405");
+        assertThat(agent.ask("POST" + path)).startsWith("405");
+        assertThat(agent.ask("PUT" + path, "Origin", "http://page.example")).startsWith("403");
+        assertThat(agent.ask("GET" + path, "User-Agent", "python-requests/2")).startsWith("200");
+    }
+
+    @Test
+    void whatIsWrongOrNotServedIsToldSoAndChangesNothing() {
+        """
+        REGISTER                                              | 400 Missing service name
+        REGISTER {'Name':                                     | 400 body
+        REGISTER []                                           | 400 Request decode failed
+        REGISTER {'Name':'a b'}                               | 400 instance.key.service
+        REGISTER {'Name':'a','Address':'0.0.0.0'}             | 400 Invalid service address
+        REGISTER {'Name':'a','Address':'[::]'}                | 400 Invalid service address
+        REGISTER {'Name':'a','Address':'h/x'}                 | 400 Invalid service address
+        REGISTER {'Name':'a','Port':65536}                    | 400 Request decode failed: Port
+        REGISTER {'Name':'a','Tags':[1]}                      | 400 Request decode failed: Tags
+        REGISTER {'Name':'a','Tags':['\\ud800']}              | 400
+        REGISTER {'Name':'a','Chekc':{'TTL':'1s'}}            | 400 The field 'Chekc'
+        REGISTER {'Name':'a','Connect':{'Native':true}}       | 400 Connect is not served
+        REGISTER {'Name':'a','Connect':{'SidecarService':{}}} | 400 Connect is not served
+        CHECKS {'Args':['ls'],'Interval':'1s'}]}              | 400 Scripts are disabled
+        CHECKS {'AliasService':'b'}]}                         | 400 Invalid check: one of
+        CHECKS {'TTL':'1s'},{'TTL':'2s'}]}                    | 400 Invalid check: a second TTL
+        CHECKS {'TTL':'10'}]}                                 | 400 Invalid TTL
+        CHECKS {'TTL':'0s'}]}                                 | 400 Invalid check: TTL
+        CHECKS {'TTL':'25h'}]}                                | 400 instance.lease.ttl_millis
+        CHECKS {'HTTP':'http://h'}]}                          | 400 Invalid check: Interval
+        CHECKS {'TCP':'h','Interval':'1s'}]}                  | 400 Invalid check: TCP
+        CHECKS {'HTTP':'http://h','Interval':'1s','Body':'x'}]} | 400 The field 'Body'
+        PUT agent/check/register {'Name':'c','TTL':'1s'}      | 400 Missing ServiceID
+        PUT agent/check/register {'Name':'c','TTL':'1s','ServiceID':'x'} | 404 Unknown service ID
+        PUT agent/service/deregister/x | 404 Unknown service ID 'x'. Ensure that the service ID is passed, not the service name.
+        PUT agent/service/deregister/                         | 400 Missing name
+        PUT agent/check/deregister/x                          | 404 Unknown check ID
+        PUT agent/check/update/x {'Status':'fine'}            | 400 Invalid check status
+        PUT agent/service/maintenance/x                       | 400 Missing value for enable
+        PUT agent/maintenance?enable=true                     | 400 The node
+        PUT catalog/register {'Node':'n','Address':'h'}       | 400 One service
+        PUT catalog/deregister {'Node':'n','Service':'x'}     | 400 The field 'Service'
+        GET agent/service/x                                   | 404 Unknown service ID
+        GET agent/health/service/name/x                       | 404 ServiceName
+        GET health/service/a?wait=soon                        | 400 Invalid wait time
+        GET health/service/a?index=-1                         | 400 Invalid index
+        GET health/service/a?passing=yes                      | 400 Invalid value for ?passing
+        GET health/service/a?stale&consistent | 400 Cannot specify ?stale with ?consistent, conflicting semantics.
+        GET health/service/a?filter=Nothing==1                | 400 Invalid filter
+        GET health/service/a?dc=other                         | 500 No path to datacenter
+        GET health/service/a?ns=other                         | 400 ?ns is not served
+        GET /_node/a%20b/v1/agent/self                        | 400 Invalid node name
+        GET kv/config/app/?recurse                            | 404 '/v1/kv' is not served
+        GET kv/?keys                                          | 404 '/v1/kv' is not served
+        PUT kv/a 1                                            | 405 '/v1/kv' is not served
+        PUT session/create                                    | 405 '/v1/session/create' is not served
+        GET connect/ca/roots                                  | 404 '/v1/connect/ca/roots' is not served
+        """.replace("CHECKS ", "REGISTER {'Name':'a','Checks':[")
+                .replace("REGISTER", "PUT agent/service/register")
+                .lines()
+                .map(line -> line.split(" *\\| ", 2))
+                .forEach(row -> assertThat(agent.ask(row[0])).as(row[0]).startsWith(row[1]));
+        assertThat(agent.index("catalog/services")).isEqualTo(1);
+    }
+
+    private String health() {
+        return agent.ask("GET agent/health/service/id/web?format=text");
+    }
+}

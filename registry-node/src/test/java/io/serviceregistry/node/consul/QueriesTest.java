@@ -1,0 +1,213 @@
+package io.serviceregistry.node.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.core.model.Check;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.replication.NoQuorumException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What Consul's clients read, and wait for. */
+class QueriesTest {
+    private final Agent agent = new Agent();
+
+    QueriesTest() throws Exception {}
+
+    @AfterEach
+    void close() throws Exception {
+        agent.close();
+    }
+
+    @Test
+    void theCatalogIsReadByServiceTagAndNode() throws Exception {
+        agent.register("'Name':'Web','ID':'a','Tags':['x','y']");
+        agent.register("'Name':'Web','ID':'b','Tags':['x','z'],'Check':{'TTL':'9s'}");
+
+        assertThat(agent.ask("GET catalog/services")).isEqualTo("200 {'Web':['x','y','z'],'consul':[]}");
+        assertThat(agent.ask("GET catalog/services?filter=ServiceID==b")).isEqualTo("200 {'Web':['x','z']}");
+        assertThat(agent.ask("GET catalog/service/nobody")).isEqualTo("200 []");
+        assertThat(agent.all("ServiceID", "catalog/service/web?tag=x&tag=Z")).containsExactly("b");
+        assertThat(agent.get("catalog/service/Web").get(0).fieldNames())
+                .toIterable()
+                .contains(
+                        "ID",
+                        "Node",
+                        "Address",
+                        "Datacenter",
+                        "TaggedAddresses",
+                        "NodeMeta",
+                        "ServiceName",
+                        "ServiceAddress",
+                        "ServiceTags",
+                        "ServiceMeta",
+                        "ServicePort",
+                        "ServiceWeights",
+                        "ServiceEnableTagOverride",
+                        "CreateIndex",
+                        "ModifyIndex");
+        for (String passing :
+                List.of("passing", "passing=", "passing=1", "passing=True", "filter=Checks.Status==passing")) {
+            assertThat(agent.get("health/service/Web")).hasSize(2);
+            assertThat(agent.all("ServiceID", "health/service/Web?" + passing)).containsExactly("a");
+        }
+        assertThat(agent.get("health/service/Web?passing=false&near=_agent&dc=DC1"))
+                .hasSize(2);
+        assertThat(agent.all("Status", "health/state/any")).containsExactly("passing", "critical");
+        assertThat(agent.all("Node", "catalog/nodes")).containsExactly("127.0.0.1");
+        assertThat(agent.get("catalog/node/127.0.0.1").path("Services").fieldNames())
+                .toIterable()
+                .containsExactly("a", "b");
+        assertThat(agent.ask("GET agent/health/service/name/Web"))
+                .startsWith("503 [")
+                .contains("'AggregatedStatus':'passing'");
+    }
+
+    @Test
+    void theClusterStandsForConsulsServers() throws Exception {
+        assertThat(agent.get("agent/self")).allMatch(JsonNode::isObject);
+        assertThat(agent.get("agent/self").at("/Config/Datacenter").asText()).isEqualTo("dc1");
+        assertThat(agent.all("Status", "agent/members")).containsExactly("1", "4");
+        assertThat(agent.ask("GET catalog/datacenters")).isEqualTo("200 ['dc1']");
+        assertThat(agent.get("status/peers")).hasSize(2).contains(agent.get("status/leader"));
+    }
+
+    @Test
+    void instancesOfOtherDoorsHaveTheirStatusZoneAndShareOfCalls() throws Exception {
+        Map.of(
+                        Status.UP,
+                        "passing",
+                        Status.STARTING,
+                        "critical",
+                        Status.DOWN,
+                        "critical",
+                        Status.DRAINING,
+                        "maintenance",
+                        Status.OUT_OF_SERVICE,
+                        "maintenance")
+                .forEach((status, word) -> {
+                    agent.add(Agent.foreign("web", "p1").status(status));
+                    assertThat(agent.ask("GET agent/health/service/id/p1?format=text"))
+                            .endsWith(word);
+                });
+        agent.register("'Name':'web','Weights':{'Passing':2,'Warning':1}");
+        assertThat(agent.all("Passing", "health/service/web")).containsExactly("2", "1");
+
+        agent.add(Agent.foreign("web", "p1")
+                .zone("eu")
+                .weight(10)
+                .checks(List.of(new Check("disk", CheckStatus.WARNING, ""))));
+        assertThat(agent.all("Passing", "health/service/web")).containsExactly("200", "10");
+        assertThat(agent.all("CheckID", "health/state/warning")).containsExactly("service:p1");
+        assertThat(agent.get("agent/service/p1").get("Meta")).isEqualTo(Agent.json("{'zone':'eu','secure':'true'}"));
+    }
+
+    @Test
+    void eachQueryIsWokenByTheFirstRegistrationAndTheLastRemoval() {
+        for (String path :
+                List.of("health/service/web", "catalog/services", "health/state/any", "catalog/node/127.0.0.1")) {
+            for (String write : List.of("register {'Name':'web'}", "deregister/web")) {
+                long index = agent.index(path);
+                var waiting = agent.begin("GET " + path + "?index=" + index);
+                agent.awaitWaiting(1);
+                agent.put("agent/service/" + write);
+                assertThat(Agent.index(waiting.join())).isGreaterThan(index);
+                assertThat(waiting.join().body().contains("web")).isEqualTo(write.startsWith("register"));
+                agent.awaitWaiting(0);
+            }
+        }
+    }
+
+    @Test
+    void heartbeatsAndOtherServicesWakeNobody() {
+        agent.register("'Name':'web','Check':{'TTL':'9s','Status':'passing'}");
+        agent.register("'Name':'db'");
+        long index = agent.index("health/service/web");
+        long ofNames = agent.index("catalog/services");
+        agent.put("agent/check/pass/service:web?note=later");
+        agent.register("'Name':'db','ID':'second'");
+
+        assertThat(agent.index("health/service/web?wait=1ms&index=" + index)).isEqualTo(index);
+        var all = List.of(
+                agent.begin("GET health/service/web?index=" + index),
+                agent.begin("GET catalog/services?index=" + ofNames),
+                agent.begin("GET health/service/nobody?index=" + ofNames),
+                agent.begin("GET kv/a?index=1"));
+        agent.awaitWaiting(4);
+        agent.node.admission.stop();
+        assertThat(all).allSatisfy(each -> assertThat(each.join().statusCode()).isEqualTo(500));
+    }
+
+    @Test
+    void anIndexAheadOfThisNodeIsCaughtUpWithOrAnsweredAtOnce() {
+        assertThat(agent.index("health/service/web?index=18446744073709551615")).isEqualTo(1);
+        agent.node.beforeBarrier = () -> agent.add(Agent.foreign("web", "p1"));
+        assertThat(agent.index("health/service/web?stale&wait=1ms&index=2")).isEqualTo(2);
+    }
+
+    @Test
+    void oneAnswerServesAllWhoHaveSeenLessAndOneTooLargeIsMadeOnce() {
+        Answers answers = new Answers(Runnable::run, 1_000);
+        AtomicInteger made = new AtomicInteger();
+        for (int seen = 1; seen <= 9; seen++) {
+            assertThat(answers.shared("small", seen, () -> rows(1, made))).isCompleted();
+            assertThat(answers.shared("large", seen, () -> rows(1_000, made))).isCompletedExceptionally();
+        }
+        assertThat(made).hasValue(2);
+    }
+
+    private static Answers.Made rows(int count, AtomicInteger made) {
+        made.incrementAndGet();
+        return new Answers.Made(
+                9, new Answers.Rows(Stream.generate(Shapes::object).limit(count)));
+    }
+
+    @Test
+    void waitsAreBoundedAndWhoGoesLeavesHisPlace() throws Exception {
+        List<Socket> callers = new ArrayList<>();
+        while (callers.size() < Agent.MAX_WAITING) {
+            Socket caller = new Socket(InetAddress.getLoopbackAddress(), agent.http.port());
+            caller.getOutputStream().write("GET /v1/catalog/nodes?index=1 HTTP/1.1\r\nHost: h\r\n\r\n".getBytes(UTF_8));
+            callers.add(caller);
+        }
+        agent.awaitWaiting(Agent.MAX_WAITING);
+        assertThat(agent.ask("GET catalog/nodes?index=1")).startsWith("429").endsWith(" 20");
+        for (Socket caller : callers) {
+            caller.close();
+        }
+        agent.awaitWaiting(0);
+    }
+
+    @Test
+    void withoutAMajorityOnlyStaleReadsAndSpringsHealthPageAreServed() {
+        assertThat(headers("health/service/a?cached")).isEqualTo("leader 0 true MISS");
+        assertThat(headers("health/service/a?consistent=0")).isEqualTo("consistent 0 true");
+        agent.node.barrier = failedFuture(new NoQuorumException("alone"));
+
+        assertThat(headers("health/service/a?stale=")).isEqualTo("stale 250 true");
+        assertThat(headers("catalog/services")).isEqualTo("stale 250 true");
+        assertThat(agent.ask("GET status/leader")).startsWith("200");
+        assertThat(Stream.of("GET health/service/a", "GET catalog/services?consistent", "PUT agent/check/pass/a")
+                        .map(agent::ask))
+                .containsOnly("500 No cluster leader");
+    }
+
+    private String headers(String path) {
+        var headers = agent.begin("GET " + path).join().headers();
+        return Stream.of("Consul-Effective-Consistency", "Consul-LastContact", "Consul-KnownLeader", "Cache")
+                .flatMap(name -> headers.firstValue("X-" + name).stream())
+                .collect(Collectors.joining(" "));
+    }
+}
