@@ -1,0 +1,64 @@
+package io.serviceregistry.node.eureka;
+
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.QueryParams;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.http.HttpCallers;
+import io.serviceregistry.node.http.RawPath;
+import io.serviceregistry.node.service.Caller;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A request to this door.
+ *
+ * @param names those in its path, by what its route calls them
+ */
+record Call(Caller caller, RequestHeaders headers, Map<String, String> names, QueryParams query) {
+    /** Netflix' client waits eight seconds, and should hear before that it is to try another node. */
+    private static final Duration BUDGET = Duration.ofSeconds(5);
+
+    private static final Pattern GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
+
+    static Call of(ServiceRequestContext ctx, String route) {
+        Caller caller = HttpCallers.ofGuest(ctx, null);
+        String[] places = route.split("/", -1);
+        String[] parts = RawPath.of(ctx.path()).split("/+", -1);
+        Map<String, String> names = new HashMap<>();
+        for (int i = 0; i < places.length; i++) {
+            if (places[i].startsWith(":")) {
+                names.put(places[i].substring(1), RawPath.name(parts[i]));
+            }
+        }
+        return new Call(new Caller(caller.address(), BUDGET, caller.credentials()), ctx.request().headers(), names, ctx.queryParams());
+    }
+
+    /** Empty when the route has none. */
+    String name(String place) {
+        return names.getOrDefault(place, "");
+    }
+
+    boolean isOfPeer() {
+        return Boolean.parseBoolean(headers.get(EurekaPeer.REPLICATION));
+    }
+
+    boolean takesGzip() {
+        return headers.getAll(HttpHeaderNames.ACCEPT_ENCODING).stream().anyMatch(GZIP.asPredicate());
+    }
+
+    long dirtyMillis() {
+        return Fields.millis("lastDirtyTimestamp", query.get("lastDirtyTimestamp", ""));
+    }
+
+    EurekaStatus value(String otherwise) {
+        return EurekaStatus.read("value", query.get("value", otherwise));
+    }
+
+    Map<String, String> parameters() {
+        return query.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first));
+    }
+}

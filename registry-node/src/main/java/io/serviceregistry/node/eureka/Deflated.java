@@ -1,0 +1,111 @@
+package io.serviceregistry.node.eureka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.zip.CRC32;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * A text that is compressed by itself and ends on a whole byte, so that any row of them is one deflate stream (RFC 1951). Several
+ * members in one gzip file would be simpler, but Java's reader may stop after any of them when it reads from a socket.
+ */
+final class Deflated {
+    private static final byte[] GZIP_HEADER = {0x1F, (byte) 0x8B, 8, 0, 0, 0, 0, 0, 0, (byte) 0xFF};
+    private static final byte[] EMPTY_LAST_BLOCK = {3, 0};
+
+    // Polynomials as CRC-32 has them: the highest bit is x^0.
+    private static final int MODULUS = 0xEDB88320;
+    private static final int ONE = 1 << 31;
+    private static final int ONE_BYTE = ONE >>> Byte.SIZE;
+
+    private final byte[] blocks;
+    private final int plainBytes;
+    private final int crc;
+
+    /** x^(8 plainBytes): the CRC of what stands before this text, times this, plus {@link #crc}, is the CRC of both. */
+    private final int shift;
+
+    Deflated(String text) {
+        byte[] plain = text.getBytes(UTF_8);
+        CRC32 sum = new CRC32();
+        sum.update(plain);
+        this.blocks = deflate(plain);
+        this.plainBytes = plain.length;
+        this.crc = (int) sum.getValue();
+        this.shift = power(ONE_BYTE, plain.length);
+    }
+
+    int bytes() {
+        return blocks.length;
+    }
+
+    int plainBytes() {
+        return plainBytes;
+    }
+
+    /** The texts as one gzip file (RFC 1952). */
+    static byte[] gzip(List<Deflated> texts) {
+        int bytes = GZIP_HEADER.length + texts.stream().mapToInt(Deflated::bytes).sum() + EMPTY_LAST_BLOCK.length + 2 * Integer.BYTES;
+        ByteBuffer file = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN).put(GZIP_HEADER);
+        int crc = 0;
+        int length = 0;
+        for (Deflated text : texts) {
+            file.put(text.blocks);
+            crc = times(crc, text.shift) ^ text.crc;
+            length += text.plainBytes;
+        }
+        file.put(EMPTY_LAST_BLOCK).putInt(crc).putInt(length);
+        return file.array();
+    }
+
+    /** The texts as they were. */
+    static byte[] plain(List<Deflated> texts) {
+        byte[] plain = new byte[texts.stream().mapToInt(Deflated::plainBytes).sum()];
+        try (DataInputStream file = new DataInputStream(new GZIPInputStream(new ByteArrayInputStream(gzip(texts))))) {
+            file.readFully(plain);
+            return plain;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // of bytes in memory
+        }
+    }
+
+    private static byte[] deflate(byte[] plain) {
+        Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
+        try {
+            deflater.setInput(plain);
+            ByteArrayOutputStream blocks = new ByteArrayOutputStream();
+            byte[] part = new byte[4096];
+            int length;
+            do {
+                length = deflater.deflate(part, 0, part.length, Deflater.SYNC_FLUSH);
+                blocks.write(part, 0, length);
+            } while (length == part.length);
+            return blocks.toByteArray();
+        } finally {
+            deflater.end();
+        }
+    }
+
+    private static int power(int base, int exponent) {
+        return exponent == 0 ? ONE : times(power(times(base, base), exponent / 2), exponent % 2 == 0 ? ONE : base);
+    }
+
+    private static int times(int a, int b) {
+        int product = 0;
+        int term = b;
+        for (int bit = ONE; bit != 0; bit >>>= 1) {
+            product ^= (a & bit) == 0 ? 0 : term;
+            term = (term >>> 1) ^ ((term & 1) == 0 ? 0 : MODULUS);
+        }
+        return product;
+    }
+}

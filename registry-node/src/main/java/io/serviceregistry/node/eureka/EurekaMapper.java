@@ -1,0 +1,150 @@
+package io.serviceregistry.node.eureka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Origin;
+import io.serviceregistry.node.service.EndpointUri;
+import io.serviceregistry.node.service.Fitting;
+import io.serviceregistry.node.service.InstanceDraft;
+import io.serviceregistry.node.service.LeaseTerms;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Eureka's instances to the registry's and back. Status and metadata are the registry's own, so that every door can change them; the
+ * rest is the document of the origin, with the metadata that the registry's rules do not take.
+ */
+final class EurekaMapper {
+    private static final String OF_A_CLIENT = "eureka";
+    private static final String OF_A_PEER = "eureka-peer";
+    private static final Set<String> SECURE = Set.of("https", "grpcs", "wss");
+    private static final Pattern INVISIBLE = Pattern.compile("[^!-~]+");
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private EurekaMapper() {}
+
+    /** What the registry's ids cannot have is percent-encoded. */
+    static InstanceKey key(String namespace, String app, String id) {
+        String visible = INVISIBLE.matcher(id).replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20"));
+        return InstanceKey.of(namespace, app.toLowerCase(Locale.ROOT), visible);
+    }
+
+    static boolean isOfEureka(Instance instance) {
+        return isCopy(instance) || instance.spec().origin().door().equals(OF_A_CLIENT);
+    }
+
+    static boolean isCopy(Instance instance) {
+        return instance.spec().origin().door().equals(OF_A_PEER);
+    }
+
+    /** Eureka removes at once what has lapsed. A lease above the registry's longest belongs to one who sends no heartbeats. */
+    static InstanceDraft draft(InstanceKey key, EurekaInstance instance) {
+        SortedMap<String, String> all = instance.metadata();
+        SortedMap<String, String> fitting = Fitting.metadata(all);
+        Map<String, String> rest = new TreeMap<>(all);
+        rest.keySet().removeAll(fitting.keySet());
+        String zoneOfAmazon = instance.json().at("/dataCenterInfo/metadata/availability-zone").asText();
+        long ttlMillis = instance.ttl().toMillis();
+        return new InstanceDraft(
+                key,
+                endpoints(instance.json()),
+                fitting,
+                Fitting.tags(Stream.of(all.getOrDefault("tags", "").split(",")).map(String::strip)),
+                Fitting.zone(all.getOrDefault("zone", zoneOfAmazon).strip()),
+                weight(instance),
+                instance.status().reported(),
+                List.of(),
+                new LeaseTerms(ttlMillis, ttlMillis > LeaseTerms.MAX_TTL_MILLIS, 0L, false),
+                new Origin(instance.copy() ? OF_A_PEER : OF_A_CLIENT, instance.withMetadata(rest).json().toString()));
+    }
+
+    /** The default of one is the default of the other. */
+    static long weight(EurekaInstance instance) {
+        return Fitting.weight(instance.weight() * InstanceSpec.DEFAULT_WEIGHT);
+    }
+
+    /** What an instance says of itself; one of another door must have an endpoint. */
+    static EurekaInstance instance(Instance instance) {
+        if (!isOfEureka(instance)) {
+            return ofAnotherDoor(instance);
+        }
+        InstanceSpec spec = instance.spec();
+        EurekaInstance kept = new EurekaInstance(document(spec), isCopy(instance)).adding(spec.metadata());
+        return kept.status().reported() == spec.status()
+                ? kept
+                : kept.withStatus(EurekaStatus.of(spec.status().effective()), EurekaStatus.UNKNOWN);
+    }
+
+    private static ObjectNode document(InstanceSpec spec) {
+        try {
+            return (ObjectNode) JSON.readTree(spec.origin().document());
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("the origin of " + spec.key() + " is not what this door wrote", e);
+        }
+    }
+
+    /** First what Eureka's callers dial: the host name, at the secure port if there is one. */
+    private static List<Endpoint> endpoints(JsonNode json) {
+        List<Endpoint> endpoints = new ArrayList<>(endpointsAt(json, "hostName"));
+        endpointsAt(json, "ipAddr").stream()
+                .findFirst()
+                .filter(byAddress -> !endpoints.contains(byAddress))
+                .ifPresent(byAddress -> endpoints.add(new Endpoint("ip", byAddress.uri())));
+        return endpoints;
+    }
+
+    private static List<Endpoint> endpointsAt(JsonNode json, String hostField) {
+        String host = json.path(hostField).asText().replaceAll("^\\[|]$", "");
+        return Stream.concat(endpoint("https", host, json.path("securePort")), endpoint("http", host, json.path("port"))).toList();
+    }
+
+    /** None for port 0, with which Spring registers before it knows its random one. */
+    private static Stream<Endpoint> endpoint(String scheme, String host, JsonNode port) {
+        String uri = scheme + "://" + new EndpointUri(scheme, host, port.path("$").asInt()).hostAndPort();
+        return port.path("@enabled").asBoolean() && EndpointUri.isValid(uri) ? Stream.of(new Endpoint(scheme, uri)) : Stream.empty();
+    }
+
+    /** The revision stands for the time of the last change: it is the same on every node, and grows. */
+    private static EurekaInstance ofAnotherDoor(Instance instance) {
+        InstanceSpec spec = instance.spec();
+        String service = spec.key().service().service();
+        EndpointUri first = EndpointUri.of(spec.endpoints().get(0).uri());
+        boolean secure = SECURE.contains(first.scheme());
+        ObjectNode json = JSON.createObjectNode()
+                .put("instanceId", spec.key().instanceId())
+                .put("app", service)
+                .put("hostName", first.host())
+                .put("ipAddr", first.host())
+                .put("vipAddress", service)
+                .put("secureVipAddress", service)
+                .put("lastDirtyTimestamp", instance.modifiedRevision());
+        json.putObject("port").put("$", first.port()).put("@enabled", !secure);
+        json.putObject("securePort").put("$", first.port()).put("@enabled", secure);
+        json.putObject("dataCenterInfo").put("name", "MyOwn");
+        ObjectNode metadata = json.putObject("metadata");
+        spec.metadata().forEach(metadata::put);
+        if (!spec.zone().isEmpty()) {
+            metadata.put("zone", spec.zone());
+        }
+        if (!spec.tags().isEmpty()) {
+            metadata.put("tags", String.join(",", spec.tags()));
+        }
+        return InstanceReader.read(json);
+    }
+}

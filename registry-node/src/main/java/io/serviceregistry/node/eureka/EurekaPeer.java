@@ -1,0 +1,106 @@
+package io.serviceregistry.node.eureka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.config.ServerUrl;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.zip.GZIPInputStream;
+
+/** A Eureka server, called as its peers call it. Blocks. By the JDK's older client, as the newer takes no host with an underscore. */
+record EurekaPeer(ServerUrl url) {
+    /** A server hands on nothing that comes with this header. */
+    static final String REPLICATION = "x-netflix-discovery-replication";
+
+    private static final int CONNECT_MILLIS = 2_000;
+    private static final int READ_MILLIS = 10_000;
+
+    /** Some 250,000 instances, which are read one by one. */
+    private static final long MAX_LIST_BYTES = 256 << 20;
+
+    /** The answer to a batch may have an instance for each call. */
+    private static final int MAX_ANSWER_BYTES = 8 << 20;
+
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder().maxDocumentLength(MAX_LIST_BYTES).build())
+            .build());
+
+    /** One call of a batch. */
+    static ObjectNode call(String action, EurekaInstance instance) {
+        ObjectNode call = JSON.createObjectNode()
+                .put("action", action)
+                .put("appName", instance.app())
+                .put("id", instance.id())
+                .put("lastDirtyTimestamp", instance.dirtyMillis())
+                .put("status", (action.equals("StatusUpdate") ? instance.override() : instance.status()).name());
+        return action.equals("Register") ? call.set("instanceInfo", instance.json()) : call;
+    }
+
+    /** Sends a batch, and answers with the status of each call. */
+    List<Integer> send(List<ObjectNode> calls) throws IOException {
+        ObjectNode batch = JSON.createObjectNode();
+        batch.putArray("replicationList").addAll(calls);
+        HttpURLConnection connection = open("/peerreplication/batch/");
+        connection.setRequestProperty("Content-Type", Format.JSON.contentType());
+        connection.setDoOutput(true);
+        JSON.writeValue(connection.getOutputStream(), batch);
+        List<Integer> statuses = new ArrayList<>();
+        try (InputStream answer = answer(connection)) {
+            JSON.readTree(answer.readNBytes(MAX_ANSWER_BYTES)).path("responseList").forEach(each -> statuses.add(each.path("statusCode").asInt()));
+        }
+        if (statuses.size() != calls.size()) {
+            throw new IOException("it answered " + statuses.size() + " of " + calls.size() + " calls");
+        }
+        return statuses;
+    }
+
+    /** Tells of each instance that the server lists. */
+    void fetch(Consumer<JsonNode> instances) throws IOException {
+        try (InputStream answer = answer(open("/apps/")); JsonParser json = JSON.createParser(answer)) {
+            while (json.nextToken() != null) {
+                if (json.currentToken() == JsonToken.START_ARRAY && "instance".equals(json.currentName())) {
+                    while (json.nextToken() == JsonToken.START_OBJECT) {
+                        instances.accept(JSON.readTree(json));
+                    }
+                }
+            }
+        }
+    }
+
+    private HttpURLConnection open(String path) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) URI.create(url + path).toURL().openConnection();
+        connection.setConnectTimeout(CONNECT_MILLIS);
+        connection.setReadTimeout(READ_MILLIS);
+        connection.setInstanceFollowRedirects(false); // the password is for this server alone
+        connection.setRequestProperty("Accept", Format.JSON.contentType());
+        connection.setRequestProperty("Accept-Encoding", "gzip");
+        connection.setRequestProperty(REPLICATION, "true");
+        if (!url.userInfo().isEmpty()) {
+            connection.setRequestProperty("Authorization", "Basic " + Base64.getEncoder().encodeToString(url.userInfo().getBytes(UTF_8)));
+        }
+        return connection;
+    }
+
+    private static InputStream answer(HttpURLConnection connection) throws IOException {
+        int status = connection.getResponseCode();
+        if (status != HttpURLConnection.HTTP_OK) {
+            connection.disconnect();
+            throw new IOException(connection.getURL().getPath() + " answered " + status);
+        }
+        InputStream body = connection.getInputStream();
+        return "gzip".equalsIgnoreCase(connection.getContentEncoding()) ? new GZIPInputStream(body) : body;
+    }
+}

@@ -1,0 +1,137 @@
+package io.serviceregistry.node.eureka;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.eureka.Question.Kind;
+import io.serviceregistry.node.http.AgeHeader;
+import io.serviceregistry.node.http.HttpRoutes;
+import io.serviceregistry.node.service.InvalidFieldException;
+import io.serviceregistry.node.service.UseCases;
+import io.serviceregistry.node.time.Clock;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Eureka's REST operations. Reads are answered from what this node has, so they go on without a majority. A node that has not caught up
+ * answers 503: clients would believe an empty list at once.
+ */
+final class EurekaRoutes implements HttpRoutes {
+    private static final List<String> BASES = List.of("/eureka", "/eureka/v2", "/v2");
+    private static final String INSTANCE = "/apps/:app/:id";
+
+    /** Of the heap, for answers that are kept. 10,000 instances are 10 MB without gzip. */
+    private static final int SHARE_OF_ANSWERS = 12;
+
+    private final String namespace;
+    private final UseCases useCases;
+    private final Consumer<InstanceKey> tellPeers;
+    private final Clock clock;
+    private final Executor bodies;
+    private final Fetches fetches;
+
+    /** Bodies are read on {@code bodies}; answers are encoded on {@code lists}, a thread that nothing else needs. */
+    EurekaRoutes(String namespace, UseCases useCases, Consumer<InstanceKey> tellPeers, Clock clock, Executor bodies, Executor lists) {
+        this.namespace = namespace;
+        this.useCases = useCases;
+        this.tellPeers = tellPeers;
+        this.clock = clock;
+        this.bodies = bodies;
+        this.fetches = new Fetches(lists, (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / SHARE_OF_ANSWERS));
+    }
+
+    @Override
+    public void addTo(ServerBuilder server) {
+        get(server, "/apps", Kind.ALL);
+        get(server, "/apps/delta", Kind.DELTA);
+        get(server, "/apps/:app", Kind.APP);
+        get(server, INSTANCE, Kind.INSTANCE);
+        get(server, "/instances/:id", Kind.INSTANCE);
+        get(server, "/vips/:vip", Kind.VIP);
+        get(server, "/svips/:vip", Kind.SECURE_VIP);
+        post(server, "/apps/:app", this::register);
+        post(server, "/peerreplication/batch", (call, body) -> Batch.take(body, (app, id) -> instance(call, app, id, true), clock.wallMillis()));
+        route(server, HttpMethod.PUT, INSTANCE, (ctx, call) -> heartbeat(call));
+        change(server, HttpMethod.DELETE, INSTANCE, call -> instance(call).cancel(call.dirtyMillis()));
+        change(server, HttpMethod.PUT, INSTANCE + "/status", call -> instance(call).override(call.value("")));
+        change(server, HttpMethod.DELETE, INSTANCE + "/status", call -> instance(call).clearOverride(call.value("UNKNOWN")));
+        change(server, HttpMethod.PUT, INSTANCE + "/metadata", call -> instance(call).addMetadata(call.parameters()));
+    }
+
+    private CompletableFuture<AggregatedHttpResponse> register(Call call, JsonNode body) {
+        EurekaInstance given = InstanceReader.read(body);
+        if (!given.app().equalsIgnoreCase(call.name("app"))) {
+            throw new InvalidFieldException("app", given.app(), "the application in the path");
+        }
+        return instance(call, given.app(), given.id(), call.isOfPeer())
+                .register(given, clock.wallMillis())
+                .thenApply(done -> Answers.empty(HttpStatus.NO_CONTENT));
+    }
+
+    /** Never with a body: Netflix' client reads any as an instance, fails, and does not look at the status. */
+    private CompletableFuture<HttpResponse> heartbeat(Call call) {
+        return completedFuture(instance(call))
+                .thenCompose(instance -> instance.heartbeat(call.dirtyMillis()))
+                .exceptionally(failure -> Answers.failure(failure).status())
+                .thenApply(status -> Answers.empty(status).toHttpResponse());
+    }
+
+    private CompletableFuture<HttpResponse> fetch(Call call, Kind kind) {
+        String name = kind == Kind.INSTANCE ? EurekaMapper.key(namespace, "", call.name("id")).instanceId() : call.name("vip");
+        Question question = new Question(kind, call.name("app"), name);
+        return useCases.pastChanges()
+                .namespace(call.caller(), namespace, StoredInstance.LOCAL)
+                .thenCompose(view -> fetches.answer(question, Format.accepted(call.headers()), call.takesGzip(), view)
+                        .thenApply(answer -> AgeHeader.on(answer.toHttpResponse(), view.from())));
+    }
+
+    private Lifecycle instance(Call call) {
+        return instance(call, call.name("app"), call.name("id"), call.isOfPeer());
+    }
+
+    private Lifecycle instance(Call call, String app, String id, boolean ofPeer) {
+        InstanceKey key = EurekaMapper.key(namespace, app, id);
+        return new Lifecycle(new StoredInstance(useCases, call.caller(), key), ofPeer, () -> tellPeers.accept(key));
+    }
+
+    private void get(ServerBuilder server, String path, Kind kind) {
+        route(server, HttpMethod.GET, path, (ctx, call) -> fetch(call, kind));
+    }
+
+    private static void change(ServerBuilder server, HttpMethod method, String path, Function<Call, CompletableFuture<HttpStatus>> write) {
+        route(server, method, path, (ctx, call) -> write.apply(call).thenApply(status -> Answers.empty(status).toHttpResponse()));
+    }
+
+    private void post(ServerBuilder server, String path, BiFunction<Call, JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
+        route(server, HttpMethod.POST, path, (ctx, call) -> completedFuture(withBody(ctx, body -> write.apply(call, body))));
+    }
+
+    /** A body that is too large, or ends too early, is the server's to answer. */
+    private HttpResponse withBody(ServiceRequestContext ctx, Function<JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
+        CompletableFuture<AggregatedHttpResponse> answer = ctx.request().aggregate().thenCompose(request -> completedFuture(request)
+                .thenApplyAsync(whole -> Bodies.read(whole, (int) ctx.maxRequestLength()), bodies)
+                .thenCompose(write)
+                .exceptionally(Answers::failure));
+        return HttpResponse.of(answer.thenApply(AggregatedHttpResponse::toHttpResponse));
+    }
+
+    private static void route(ServerBuilder server, HttpMethod method, String path, BiFunction<ServiceRequestContext, Call, CompletableFuture<HttpResponse>> answer) {
+        for (String base : BASES) {
+            String route = base + path;
+            server.route().methods(method).path(route).build((ctx, request) -> HttpResponse.of(completedFuture(Call.of(ctx, route))
+                    .thenCompose(call -> answer.apply(ctx, call))
+                    .exceptionally(failure -> Answers.failure(failure).toHttpResponse())));
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.serviceregistry.node.eureka;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import io.serviceregistry.node.service.NamespaceView;
+import io.serviceregistry.node.service.StatePoint;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Makes each answer once for all who ask the same and may see the same, on a thread of its own. An answer is never older than the view
+ * of its reader; readers that wait together get that of the newest view among them. Thread-safe, never blocks.
+ */
+final class Fetches {
+    /** Different answers that wait to be made. */
+    static final int MAX_WAITING = 4_096;
+
+    private static final int BYTES_OF_AN_ENTRY = 1_024;
+
+    private record Key(Question question, Format format, boolean gzip, NamespaceView.Audience audience) {}
+
+    private record Made(long version, AggregatedHttpResponse answer) {}
+
+    private record Waiting(NamespaceView view, CompletableFuture<AggregatedHttpResponse> answer) {}
+
+    private final Executor thread;
+    private final int maxBytes;
+    private final ListEncoder encoder;
+    private final Kept<Key, Made> made;
+    private final Map<Key, Waiting> waiting = new HashMap<>();
+
+    /** {@code maxBytes} is for the answers that are kept, and so for the largest one; their parts take half as much again. */
+    Fetches(Executor thread, int maxBytes) {
+        this.thread = thread;
+        this.maxBytes = maxBytes;
+        this.encoder = new ListEncoder(maxBytes / 2);
+        this.made = new Kept<>(maxBytes);
+    }
+
+    CompletableFuture<AggregatedHttpResponse> answer(Question question, Format format, boolean gzip, NamespaceView view) {
+        Key key = new Key(question, format, gzip, view.audience());
+        return findMade(key, view).map(CompletableFuture::completedFuture).orElseGet(() -> waitFor(key, view));
+    }
+
+    private Optional<AggregatedHttpResponse> findMade(Key key, NamespaceView view) {
+        return made.find(key).filter(kept -> kept.version() >= version(key, view)).map(Made::answer);
+    }
+
+    private static long version(Key key, NamespaceView view) {
+        StatePoint state = view.from().state();
+        return key.question().version(state.revision(), state.timeMillis());
+    }
+
+    private synchronized CompletableFuture<AggregatedHttpResponse> waitFor(Key key, NamespaceView view) {
+        Waiting others = waiting.get(key);
+        if (others == null && waiting.size() == MAX_WAITING) {
+            return completedFuture(Answers.error(HttpStatus.SERVICE_UNAVAILABLE, MAX_WAITING + " different fetches wait already"));
+        }
+        CompletableFuture<AggregatedHttpResponse> answer =
+                others == null ? CompletableFuture.supplyAsync(() -> serve(key), thread) : others.answer();
+        if (others == null || version(key, view) > version(key, others.view())) {
+            waiting.put(key, new Waiting(view, answer));
+        }
+        return answer;
+    }
+
+    private AggregatedHttpResponse serve(Key key) {
+        NamespaceView view;
+        synchronized (this) {
+            view = Objects.requireNonNull(waiting.remove(key)).view();
+        }
+        return findMade(key, view).orElseGet(() -> make(key, view));
+    }
+
+    private AggregatedHttpResponse make(Key key, NamespaceView view) {
+        Question question = key.question();
+        Question.Found found = question.find(view);
+        AggregatedHttpResponse answer = joined(key, encoder.encode(question.kind(), found, key.format()));
+        made.put(
+                key,
+                new Made(question.version(found.revision(), view.from().state().timeMillis()), answer),
+                BYTES_OF_AN_ENTRY + 2L * (question.app().length() + question.name().length()) + answer.content().length());
+        return answer;
+    }
+
+    private AggregatedHttpResponse joined(Key key, List<Deflated> parts) {
+        if (parts.isEmpty()) {
+            return Answers.empty(HttpStatus.NOT_FOUND);
+        }
+        if (parts.stream().mapToLong(key.gzip() ? Deflated::bytes : Deflated::plainBytes).sum() > maxBytes) {
+            return Answers.error(
+                    HttpStatus.SERVICE_UNAVAILABLE,
+                    "the answer has more than " + maxBytes + " bytes: accept gzip, or give the node more heap");
+        }
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK)
+                .add(HttpHeaderNames.CONTENT_TYPE, key.format().contentType())
+                .add(HttpHeaderNames.VARY, "accept, accept-encoding");
+        if (key.gzip()) {
+            headers.add(HttpHeaderNames.CONTENT_ENCODING, "gzip");
+        }
+        return AggregatedHttpResponse.of(headers.build(), HttpData.wrap(key.gzip() ? Deflated.gzip(parts) : Deflated.plain(parts)));
+    }
+}

@@ -1,0 +1,80 @@
+package io.serviceregistry.node.eureka;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.linecorp.armeria.common.HttpStatus;
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.service.InvalidFieldException;
+import io.serviceregistry.node.service.NamespaceView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers what a Eureka server has and the registry lacks; the server itself would send each only after its next heartbeat. Its list
+ * may be half a minute old, so it replaces nothing, and brings nothing back that was removed lately. Blocks; used once.
+ */
+final class FirstCopy {
+    private static final Logger LOG = LoggerFactory.getLogger(FirstCopy.class);
+    private static final int AT_A_TIME = 250;
+
+    /** For the age of the list, and for clocks that differ. */
+    private static final long SLACK_MILLIS = 60_000;
+
+    private final LocalSide local;
+    private final List<EurekaInstance> read = new ArrayList<>();
+
+    FirstCopy(LocalSide local) {
+        this.local = local;
+    }
+
+    void from(EurekaPeer peer) throws IOException {
+        peer.fetch(this::take);
+        register();
+    }
+
+    private void take(JsonNode json) {
+        try {
+            EurekaInstance instance = InstanceReader.read(json);
+            // A server in self-preservation lists the dead.
+            boolean alive = local.clock().wallMillis() - instance.renewedMillis() < instance.ttl().toMillis() + SLACK_MILLIS;
+            if (alive && !instance.wasSentBy(local.clusterId())) {
+                read.add(instance.replicated());
+            }
+        } catch (InvalidFieldException e) {
+            leftOut(json.path("instanceId").asText(), e);
+        }
+        if (read.size() == AT_A_TIME) {
+            register();
+        }
+    }
+
+    private void register() {
+        NamespaceView view = local.view();
+        Set<Listed.Name> lately = LocalSide.former(view).keySet();
+        List<CompletableFuture<HttpStatus>> writes = new ArrayList<>();
+        for (EurekaInstance instance : read) {
+            StoredInstance stored = local.stored(instance);
+            try {
+                if (view.from().view().find(stored.key()).isEmpty() && !lately.contains(Listed.Name.of(stored.key()))) {
+                    writes.add(stored.register(null, instance)
+                            .exceptionallyCompose(failure -> StoredInstance.isOvertaken(failure) ? completedFuture(HttpStatus.OK) : failedFuture(failure)));
+                }
+            } catch (InvalidFieldException e) {
+                leftOut(instance.id(), e);
+            }
+        }
+        read.clear();
+        LocalSide.result(CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new)));
+    }
+
+    private static void leftOut(String id, InvalidFieldException why) {
+        LOG.warn("Instance {} of Eureka is not copied: {}", Quoted.of(id), why.getMessage());
+    }
+}

@@ -1,0 +1,94 @@
+package io.serviceregistry.node.eureka;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.service.InvalidFieldException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Makes an {@link EurekaInstance} of what a caller wrote. Lenient in, strict out: clients drop a whole fetch for one field that they do
+ * not know or cannot read, so only known fields are kept, each in its one form. The defaults are those of a Eureka server.
+ */
+final class InstanceReader {
+    private static final List<String> TEXTS = List.of(
+            "appGroupName", "homePageUrl", "statusPageUrl", "healthCheckUrl", "secureHealthCheckUrl", "vipAddress",
+            "secureVipAddress", "asgName", "sid");
+
+    private static final String AMAZON = "Amazon";
+    private static final List<String> DATA_CENTERS = List.of("MyOwn", AMAZON, "Netflix");
+
+    private InstanceReader() {}
+
+    /** Of an instance, with or without {@code {"instance": ...}} around it; throws {@link InvalidFieldException}. */
+    static EurekaInstance read(JsonNode body) {
+        Fields given = new Fields(body.has("instance") ? body.path("instance") : body);
+        String host = given.required("hostName");
+        Fields dataCenter = given.object("dataCenterInfo");
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("instanceId", given.text("instanceId", dataCenter.object("metadata").text("instance-id", host)));
+        json.put("hostName", host);
+        json.put("app", given.required("app").toUpperCase(Locale.ROOT));
+        json.put("ipAddr", given.required("ipAddr"));
+        json.put("status", status(given.text("status", "UP")));
+        json.put("overriddenStatus", status(given.text("overriddenStatus", given.text("overriddenstatus"))));
+        json.set("port", port(given, "port", 7001, true));
+        json.set("securePort", port(given, "securePort", 7002, false));
+        json.put("countryId", given.number("countryId", 1));
+        json.set("dataCenterInfo", dataCenter(dataCenter));
+        json.set("leaseInfo", lease(given.object("leaseInfo")));
+        json.set("metadata", metadata(given.object("metadata").texts()));
+        TEXTS.stream().filter(name -> !given.text(name).isEmpty()).forEach(name -> json.put(name, given.text(name)));
+        json.put("isCoordinatingDiscoveryServer", Boolean.toString(given.flag("isCoordinatingDiscoveryServer", false)));
+        json.put("lastUpdatedTimestamp", Long.toString(given.millis("lastUpdatedTimestamp")));
+        json.put("lastDirtyTimestamp", Long.toString(given.millis("lastDirtyTimestamp")));
+        return new EurekaInstance(json, false);
+    }
+
+    /** Without {@code @class}, which names a type to Java's clients, and without the empty key, which XML cannot say. */
+    static ObjectNode metadata(Map<String, String> entries) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        entries.forEach(json::put);
+        return json.remove(List.of("@class", ""));
+    }
+
+    private static String status(String text) {
+        return EurekaStatus.find(text).orElse(EurekaStatus.UNKNOWN).name();
+    }
+
+    private static ObjectNode port(Fields instance, String name, int number, boolean enabled) {
+        Fields port = new Fields(instance.json().path(name));
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("$", port.json().isObject() ? port.number("$", number) : instance.number(name, number))
+                .put("@enabled", Boolean.toString(port.flag("@enabled", enabled)));
+    }
+
+    private static ObjectNode dataCenter(Fields given) {
+        String name = DATA_CENTERS.stream()
+                .filter(given.text("name")::equalsIgnoreCase)
+                .findAny()
+                .orElseThrow(() -> new InvalidFieldException("dataCenterInfo.name", given.text("name"), "one of " + DATA_CENTERS));
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        if (name.equals(AMAZON)) {
+            json.put("@class", "com.netflix.appinfo.AmazonInfo").put("name", name);
+            return json.set("metadata", metadata(given.object("metadata").texts()));
+        }
+        return json.put("@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo").put("name", name);
+    }
+
+    private static ObjectNode lease(Fields given) {
+        int interval = given.number("renewalIntervalInSecs", 0);
+        int duration = given.number("durationInSecs", 0);
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("renewalIntervalInSecs", interval > 0 ? interval : 30)
+                .put("durationInSecs", duration > 0 ? duration : 90)
+                .put("registrationTimestamp", given.millis("registrationTimestamp"))
+                .put("lastRenewalTimestamp", given.millis("lastRenewalTimestamp"))
+                .put("evictionTimestamp", 0)
+                .put("serviceUpTimestamp", given.millis("serviceUpTimestamp"));
+    }
+}

@@ -1,0 +1,154 @@
+package io.serviceregistry.node.eureka;
+
+import static com.linecorp.armeria.common.HttpStatus.CONFLICT;
+import static com.linecorp.armeria.common.HttpStatus.NOT_FOUND;
+import static com.linecorp.armeria.common.HttpStatus.OK;
+import static io.serviceregistry.node.eureka.EurekaStatus.UNKNOWN;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.linecorp.armeria.common.HttpStatus;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceView;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * What one caller does to one instance, by Eureka's rules. Never blocks; throws as the use cases do.
+ *
+ * <p>An instance belongs to the side that its process talks to: a registration or heartbeat from a peer makes it a copy, and one from
+ * a client makes it the registry's own. A peer cancels only copies, and replaces nothing of another door that is alive.
+ *
+ * @param ofPeer true when a Eureka server replicates the call
+ * @param tellPeers has the peers told of the instance as it is now, where the leader would see no reason to
+ */
+record Lifecycle(StoredInstance stored, boolean ofPeer, Runnable tellPeers) {
+    CompletableFuture<HttpStatus> register(EurekaInstance given, long nowMillis) {
+        EurekaInstance fresh = (ofPeer ? given.replicated() : given).registeredAt(nowMillis);
+        return stored.decide(found -> {
+            Instance there = found.map(InstanceView::instance).orElse(null);
+            if (there != null && EurekaMapper.isOfEureka(there)) {
+                return stored.saveAndRenew(there, merged(EurekaMapper.instance(there), fresh, nowMillis));
+            }
+            if (there != null && ofPeer && !there.lapsed()) {
+                return completedFuture(OK);
+            }
+            EurekaInstance dated = fresh.dirtyMillis() == 0 ? fresh.dirtyAt(nowMillis) : fresh;
+            return stored.register(there, overridden(dated, dated.override(), UNKNOWN));
+        });
+    }
+
+    private EurekaInstance merged(EurekaInstance kept, EurekaInstance fresh, long nowMillis) {
+        long dirtyMillis = fresh.dirtyMillis() == 0 ? Math.max(nowMillis, kept.dirtyMillis()) : fresh.dirtyMillis();
+        if (dirtyMillis < kept.dirtyMillis() && kept.status() != UNKNOWN) {
+            return kept;
+        }
+        EurekaInstance next = overridden(
+                fresh.dirtyAt(dirtyMillis), kept.override() == UNKNOWN ? fresh.override() : kept.override(), kept.status());
+        // The same registration again: by way of another node, or with metadata that an operator changed at the peer.
+        return dirtyMillis == kept.dirtyMillis() ? next.registeredAt(kept.renewedMillis()).asCopy(ofPeer && kept.copy()) : next;
+    }
+
+    /** Who says that it does not run is believed; else the override holds, else the status that it had. */
+    private EurekaInstance overridden(EurekaInstance instance, EurekaStatus override, EurekaStatus former) {
+        EurekaStatus status = instance.status();
+        if (status.isRunning() && override != UNKNOWN) {
+            status = override;
+        } else if (status.isRunning() && former.isRunning() && !ofPeer) {
+            status = former;
+        }
+        return instance.withStatus(status, override);
+    }
+
+    /** 404 asks for a registration; 409 tells a peer that the record here is newer. {@code dirtyMillis} may be 0. */
+    CompletableFuture<HttpStatus> heartbeat(long dirtyMillis) {
+        return stored.renewOrDecide(
+                there -> EurekaMapper.isOfEureka(there)
+                        && EurekaMapper.isCopy(there) == ofPeer
+                        && !isOutdated(EurekaMapper.instance(there), dirtyMillis),
+                ifThere(view -> heartbeat(view.instance(), dirtyMillis)));
+    }
+
+    private CompletableFuture<HttpStatus> heartbeat(Instance there, long dirtyMillis) {
+        if (!EurekaMapper.isOfEureka(there)) {
+            return completedFuture(ofPeer && !there.lapsed() ? CONFLICT : NOT_FOUND);
+        }
+        EurekaInstance kept = EurekaMapper.instance(there);
+        if (isOutdated(kept, dirtyMillis)) {
+            return completedFuture(NOT_FOUND);
+        }
+        if (ofPeer && !kept.copy() && isOlder(dirtyMillis, kept)) {
+            return completedFuture(CONFLICT);
+        }
+        return stored.saveAndRenew(there, kept.asCopy(ofPeer));
+    }
+
+    private static boolean isOutdated(EurekaInstance kept, long dirtyMillis) {
+        return kept.status() == UNKNOWN || dirtyMillis > kept.dirtyMillis();
+    }
+
+    private static boolean isOlder(long dirtyMillis, EurekaInstance kept) {
+        return dirtyMillis != 0 && dirtyMillis < kept.dirtyMillis();
+    }
+
+    /** A peer's cancel of what is no copy comes from the process that had the id before. The peer has lost the new one by it. */
+    CompletableFuture<HttpStatus> cancel(long dirtyMillis) {
+        return stored.decide(ifThere(view -> {
+            Instance there = view.instance();
+            if (ofPeer && !EurekaMapper.isCopy(there)) {
+                tellPeers.run();
+                return completedFuture(OK);
+            }
+            return ofPeer && isOlder(dirtyMillis, EurekaMapper.instance(there)) ? completedFuture(OK) : stored.deregister(there);
+        }));
+    }
+
+    /**
+     * Eureka's override is part of the instance: its owner sets it, it may raise the status, and it ends with the registration. An
+     * instance of another door gets an operator's override.
+     */
+    CompletableFuture<HttpStatus> override(EurekaStatus status) {
+        return stored.decide(ifThere(view -> {
+            if (status == EurekaStatus.UP) {
+                return stored.clearOverride(view).thenCompose(cleared -> edit(kept -> kept.withStatus(status, status)));
+            }
+            return EurekaMapper.isOfEureka(view.instance())
+                    ? edit(view.instance(), kept -> kept.withStatus(status, status))
+                    : stored.setOverride(view.instance(), status);
+        }));
+    }
+
+    /** With UNKNOWN the next heartbeat is refused, and the instance says anew how it is. */
+    CompletableFuture<HttpStatus> clearOverride(EurekaStatus status) {
+        return stored.decide(ifThere(stored::clearOverride))
+                .thenCompose(cleared -> edit(kept -> kept.override() == UNKNOWN && status == UNKNOWN ? kept : kept.withStatus(status, UNKNOWN)));
+    }
+
+    CompletableFuture<HttpStatus> addMetadata(Map<String, String> entries) {
+        return stored.decide(ifThere(view -> EurekaMapper.isOfEureka(view.instance())
+                ? edit(view.instance(), kept -> kept.adding(entries))
+                : stored.addMetadata(view.instance(), entries)));
+    }
+
+    /** Leaves an instance of another door as it is. */
+    private CompletableFuture<HttpStatus> edit(UnaryOperator<EurekaInstance> change) {
+        return stored.decide(ifThere(view -> edit(view.instance(), change)));
+    }
+
+    private CompletableFuture<HttpStatus> edit(Instance there, UnaryOperator<EurekaInstance> change) {
+        if (!EurekaMapper.isOfEureka(there)) {
+            return completedFuture(OK);
+        }
+        return stored.save(there, change.apply(EurekaMapper.instance(there))).thenApply(status -> {
+            if (!ofPeer && EurekaMapper.isCopy(there)) {
+                tellPeers.run();
+            }
+            return status;
+        });
+    }
+
+    private static StoredInstance.Decision ifThere(Function<InstanceView, CompletableFuture<HttpStatus>> step) {
+        return found -> found.map(step).orElseGet(() -> completedFuture(NOT_FOUND));
+    }
+}

@@ -1,0 +1,122 @@
+package io.serviceregistry.node.eureka;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.core.change.Change;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.EffectiveStatus;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.StatusOverride;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An instance as Eureka's readers see it. Cheap to make and to compare; {@link #shown} does the work.
+ *
+ * @param weightUnit the registry's weight that is 1 in its application
+ * @param deleted true for one that a delta takes away
+ */
+record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
+    /** What clients keep an instance by. Services that differ in letter case alone are one application to them. */
+    record Name(String app, String id) implements Comparable<Name> {
+        static Name of(InstanceKey key) {
+            return new Name(key.service().service().toUpperCase(Locale.ROOT), key.instanceId());
+        }
+
+        @Override
+        public int compareTo(Name other) {
+            int byApp = app.compareTo(other.app);
+            return byApp != 0 ? byApp : id.compareTo(other.id);
+        }
+    }
+
+    /** Where two are equal, the same is shown. */
+    record Version(long leaseId, long revision, boolean held, int weightUnit, boolean deleted) {}
+
+    /** Each name once, in order. Weights keep their ratios: they are divided only where all of an application can be. */
+    static SortedMap<Name, Listed> all(Stream<InstanceView> instances) {
+        SortedMap<Name, Listed> all = new TreeMap<>();
+        Set<String> finelyWeighted = new HashSet<>();
+        instances.filter(Listed::canBeShown).forEach(view -> {
+            Name name = Name.of(view.instance().key());
+            all.put(name, new Listed(name, view, InstanceSpec.DEFAULT_WEIGHT, false));
+            if (isFinelyWeighted(view)) {
+                finelyWeighted.add(name.app());
+            }
+        });
+        all.replaceAll((name, listed) -> finelyWeighted.contains(name.app()) ? new Listed(name, listed.view, 1, false) : listed);
+        return all;
+    }
+
+    /** Those that were shown before one of these changes, the newest first, as they were last. */
+    static SortedMap<Name, Listed> before(List<Change> changes) {
+        SortedMap<Name, Listed> former = new TreeMap<>();
+        for (Change change : changes) {
+            InstanceView before = change.before();
+            if (before != null && canBeShown(before)) {
+                former.computeIfAbsent(Name.of(change.key()), name -> new Listed(name, before, InstanceSpec.DEFAULT_WEIGHT, true));
+            }
+        }
+        return former;
+    }
+
+    static boolean isFinelyWeighted(@Nullable InstanceView view) {
+        return view != null && view.instance().spec().weight() % InstanceSpec.DEFAULT_WEIGHT != 0;
+    }
+
+    private static boolean canBeShown(InstanceView view) {
+        return EurekaMapper.isOfEureka(view.instance()) || !view.instance().spec().endpoints().isEmpty();
+    }
+
+    Instance instance() {
+        return view.instance();
+    }
+
+    Version version() {
+        return new Version(instance().leaseId(), instance().modifiedRevision(), view.held(), weightUnit, deleted);
+    }
+
+    EurekaStatus status() {
+        if (view.answersAsHealthy()) {
+            return EurekaStatus.UP;
+        }
+        boolean unknown = view.status() == EffectiveStatus.DOWN
+                && EurekaMapper.isOfEureka(instance())
+                && EurekaMapper.instance(instance()).status() == EurekaStatus.UNKNOWN;
+        return unknown ? EurekaStatus.UNKNOWN : EurekaStatus.of(view.status());
+    }
+
+    /** Whether a field with VIPs, with commas between them, has this one. Most documents need not be parsed for that. */
+    boolean hasVip(String field, String vip) {
+        if (!EurekaMapper.isOfEureka(instance())) {
+            return instance().key().service().service().equals(vip);
+        }
+        return instance().spec().origin().document().contains(vip)
+                && Stream.of(shown().json().path(field).asText().split(",")).map(String::strip).anyMatch(vip::equals);
+    }
+
+    EurekaInstance shown() {
+        EurekaInstance own = EurekaMapper.instance(instance());
+        StatusOverride override = view.override();
+        EurekaInstance shown = own.withStatus(
+                status(), override == null ? own.override() : EurekaStatus.of(override.status().effective()));
+        int weight = instance().spec().weight();
+        return weightUnit != 1 && weight == EurekaMapper.weight(own)
+                ? shown
+                : shown.adding(Map.of("weight", Integer.toString(weight / weightUnit)));
+    }
+
+    ObjectNode json() {
+        String change = instance().reason() == ChangeReason.REGISTERED ? "ADDED" : "MODIFIED";
+        return shown().json().put("actionType", deleted ? "DELETED" : change); // a tree that nobody else has
+    }
+}

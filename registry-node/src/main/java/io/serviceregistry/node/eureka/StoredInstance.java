@@ -1,0 +1,150 @@
+package io.serviceregistry.node.eureka;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.linecorp.armeria.common.HttpStatus;
+import io.serviceregistry.node.core.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.command.Rejection;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.StatusOverride;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.service.Caller;
+import io.serviceregistry.node.service.InstanceDraft;
+import io.serviceregistry.node.service.InstanceUpdate;
+import io.serviceregistry.node.service.ReadOptions;
+import io.serviceregistry.node.service.RejectedException;
+import io.serviceregistry.node.service.UseCases;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One instance in the registry, for one caller. Eureka's calls depend on what is stored and name no lease: so each reads, decides, and
+ * writes on the condition that nothing has changed since. Never blocks.
+ */
+record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
+    static final ReadOptions LOCAL = new ReadOptions(ReadOptions.Level.LOCAL, 0, 0);
+
+    /** Each failed one means that another write to the same instance has succeeded. */
+    private static final int MAX_ATTEMPTS = 8;
+
+    private static final Set<Rejection> OVERTAKEN = Set.of(
+            Rejection.INSTANCE_EXISTS, Rejection.INSTANCE_NOT_FOUND, Rejection.LEASE_REPLACED, Rejection.LEASE_UNKNOWN,
+            Rejection.REVISION_MISMATCH, Rejection.OVERRIDE_NOT_FOUND);
+
+    /** Writes what is to be written, if anything, and says what the caller is answered. */
+    interface Decision {
+        CompletableFuture<HttpStatus> on(Optional<InstanceView> found);
+    }
+
+    static boolean isOvertaken(Throwable failure) {
+        return Failures.cause(failure) instanceof RejectedException rejected && OVERTAKEN.contains(rejected.reason());
+    }
+
+    /** By a linearizable view: a node that is behind takes no instance for unknown. */
+    CompletableFuture<HttpStatus> decide(Decision decision) {
+        return decide(decision, MAX_ATTEMPTS);
+    }
+
+    private CompletableFuture<HttpStatus> decide(Decision decision, int attempts) {
+        return useCases.discovery()
+                .findForOwner(caller, key, ReadOptions.LINEARIZABLE)
+                .thenCompose(decision::on)
+                .exceptionallyCompose(failure -> attempts > 1 && isOvertaken(failure) ? decide(decision, attempts - 1) : failedFuture(failure));
+    }
+
+    /** The usual heartbeat waits for no reader: this node's view names the lease, and the log says whether it still holds. */
+    CompletableFuture<HttpStatus> renewOrDecide(Predicate<Instance> isUsual, Decision otherwise) {
+        return useCases.discovery()
+                .findForOwner(caller, key, LOCAL)
+                .thenCompose(found -> found.map(InstanceView::instance)
+                        .filter(isUsual)
+                        .map(there -> renew(there).exceptionallyCompose(failure -> isOvertaken(failure) ? decide(otherwise) : failedFuture(failure)))
+                        .orElseGet(() -> decide(otherwise)));
+    }
+
+    CompletableFuture<HttpStatus> register(@Nullable Instance there, EurekaInstance next) {
+        InstanceDraft draft = EurekaMapper.draft(there == null ? key : there.key(), next);
+        return ok(there == null
+                ? useCases.registrations().register(caller, null, draft, Condition.IF_ABSENT, 0)
+                : useCases.registrations().register(caller, null, draft, Condition.PREVIOUS_LEASE, there.leaseId()));
+    }
+
+    CompletableFuture<HttpStatus> save(Instance there, EurekaInstance next) {
+        return findUpdate(there, next).map(this::update).orElseGet(() -> register(there, next));
+    }
+
+    CompletableFuture<HttpStatus> saveAndRenew(Instance there, EurekaInstance next) {
+        return findUpdate(there, next)
+                .map(update -> update(update).thenCompose(updated -> renew(there)))
+                .orElseGet(() -> register(there, next));
+    }
+
+    CompletableFuture<HttpStatus> deregister(Instance there) {
+        return ok(useCases.registrations().deregister(caller, null, there.key(), there.leaseId()));
+    }
+
+    CompletableFuture<HttpStatus> addMetadata(Instance there, Map<String, String> entries) {
+        Map<String, String> metadata = new TreeMap<>(there.spec().metadata());
+        metadata.putAll(entries);
+        return update(new InstanceUpdate(there.key(), there.leaseId(), there.modifiedRevision(), null, metadata, null, null));
+    }
+
+    CompletableFuture<HttpStatus> setOverride(Instance there, EurekaStatus status) {
+        return ok(useCases.administration()
+                .setOverride(caller, null, OverrideScope.of(there.key()), status.reported(), "set through Eureka's API", "", 0));
+    }
+
+    /** An operator's, if it is on this instance alone. */
+    CompletableFuture<HttpStatus> clearOverride(InstanceView view) {
+        StatusOverride override = view.override();
+        return override != null && override.scope().equals(OverrideScope.of(view.instance().key()))
+                ? ok(useCases.administration().clearOverride(caller, null, override.scope()))
+                : completedFuture(HttpStatus.OK);
+    }
+
+    /**
+     * Empty when it takes a new lease. One that changes sides gets one too, which fences a cancel from the former side. A weight that
+     * was set through another door stays until the metadata name a new one.
+     */
+    private static Optional<InstanceUpdate> findUpdate(Instance there, EurekaInstance next) {
+        EurekaInstance kept = EurekaMapper.instance(there);
+        InstanceDraft draft = EurekaMapper.draft(there.key(), next);
+        InstanceSpec spec = there.spec();
+        if (kept.copy() != next.copy()
+                || !kept.ttl().equals(next.ttl())
+                || !spec.endpoints().equals(draft.endpoints())
+                || !spec.tags().equals(draft.tags())
+                || !spec.zone().equals(draft.zone())) {
+            return Optional.empty();
+        }
+        Long weight = kept.weight() == next.weight() ? null : Long.valueOf(draft.weight());
+        return Optional.of(new InstanceUpdate(
+                there.key(), there.leaseId(), there.modifiedRevision(), draft.status(), draft.metadata(), null, weight, draft.origin()));
+    }
+
+    private CompletableFuture<HttpStatus> update(InstanceUpdate update) {
+        return ok(useCases.registrations().update(caller, null, update));
+    }
+
+    private CompletableFuture<HttpStatus> renew(Instance there) {
+        return ok(useCases.registrations().renew(caller, new long[] {there.leaseId()}).thenAccept(renewed -> {
+            if (!renewed.exceptions().unknown().isEmpty() || !renewed.exceptions().replaced().isEmpty()) {
+                throw new RejectedException(renewed.position(), Rejection.LEASE_UNKNOWN, 0);
+            }
+        }));
+    }
+
+    private static CompletableFuture<HttpStatus> ok(CompletableFuture<?> write) {
+        return write.thenApply(done -> HttpStatus.OK);
+    }
+}

@@ -1,0 +1,51 @@
+package io.serviceregistry.node.eureka;
+
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Keys of metadata as names of elements, as Eureka writes them. One that is no XML name would cost every reader the whole document. */
+final class XmlNames {
+    private static final Pattern ESCAPE = Pattern.compile("__|_-|_\\.(\\p{XDigit}{4})");
+
+    private XmlNames() {}
+
+    static String escape(String key) {
+        StringBuilder name = new StringBuilder();
+        for (int i = 0; i < key.length(); i++) {
+            char character = key.charAt(i);
+            if (character == '_') {
+                name.append("__");
+            } else if (character == '$') {
+                name.append("_-");
+            } else if (stays(key, i)) {
+                name.append(character);
+            } else {
+                name.append("_.").append(HexFormat.of().toHexDigits(character));
+            }
+        }
+        return name.toString();
+    }
+
+    static String unescape(String name) {
+        return ESCAPE.matcher(name).replaceAll(found -> Matcher.quoteReplacement(switch (found.group()) {
+            case "__" -> "_";
+            case "_-" -> "$";
+            default -> String.valueOf((char) HexFormat.fromHexDigits(found.group(1)));
+        }));
+    }
+
+    /** A colon stays where it looks like that of a prefix. */
+    private static boolean stays(String key, int at) {
+        char character = key.charAt(at);
+        if (character == ':') {
+            return at > 0 && at == key.indexOf(':') && at + 1 < key.length() && isLetter(key.charAt(at + 1));
+        }
+        return isLetter(character) || (at > 0 && "0123456789.-".indexOf(character) >= 0);
+    }
+
+    /** Beyond Latin-1 the editions of XML, and so the parsers, disagree. */
+    private static boolean isLetter(char character) {
+        return Character.isLetter(character) && (character < 0x80 || (character >= 0xC0 && character <= 0xFF));
+    }
+}

@@ -1,0 +1,63 @@
+package io.serviceregistry.node.eureka;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.serviceregistry.node.service.InvalidFieldException;
+import java.io.StringReader;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+
+/** Eureka's XML as its JSON: the reverse of {@link XmlWriter}. */
+final class XmlReader {
+    /** An instance has four levels. */
+    private static final int MAX_DEPTH = 16;
+
+    private static final String RULE = "XML without a DOCTYPE, nested at most " + MAX_DEPTH + " deep";
+
+    private XmlReader() {}
+
+    /** The content of the root element; throws {@link InvalidFieldException}. */
+    static JsonNode read(String text) {
+        if (text.contains("<!DOCTYPE")) { // without one there are no entities, neither external nor growing ones
+            throw InvalidFieldException.noting("body", "a DOCTYPE", RULE);
+        }
+        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, false); // keys of metadata may have a colon
+        try {
+            XMLStreamReader xml = factory.createXMLStreamReader(new StringReader(text));
+            xml.nextTag();
+            JsonNode root = element(xml, 1);
+            while (xml.hasNext()) {
+                xml.next();
+            }
+            return root;
+        } catch (XMLStreamException e) {
+            throw InvalidFieldException.noting("body", String.valueOf(e.getMessage()).replace('\n', ' '), RULE);
+        }
+    }
+
+    private static JsonNode element(XMLStreamReader xml, int depth) throws XMLStreamException {
+        if (depth > MAX_DEPTH) {
+            throw new XMLStreamException("nested too deep");
+        }
+        ObjectNode fields = JsonNodeFactory.instance.objectNode();
+        String enabled = xml.getAttributeValue(null, "enabled"); // the one attribute that says something
+        StringBuilder text = new StringBuilder();
+        while (xml.next() != XMLStreamConstants.END_ELEMENT) {
+            if (xml.isStartElement()) {
+                fields.set(XmlNames.unescape(xml.getLocalName()), element(xml, depth + 1));
+            } else if (xml.isCharacters()) {
+                text.append(xml.getText());
+            }
+        }
+        if (enabled != null) {
+            return fields.put("$", text.toString()).put("@enabled", enabled);
+        }
+        return fields.isEmpty() ? TextNode.valueOf(text.toString()) : fields;
+    }
+}

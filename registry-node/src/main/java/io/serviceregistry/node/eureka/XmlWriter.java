@@ -1,0 +1,58 @@
+package io.serviceregistry.node.eureka;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Map;
+
+/** Eureka's JSON as its XML: outside of metadata, {@code @name} is an attribute and {@code $} the text. */
+final class XmlWriter {
+    private final StringBuilder xml = new StringBuilder();
+
+    private XmlWriter() {}
+
+    static String instance(JsonNode json) {
+        XmlWriter writer = new XmlWriter();
+        writer.element("instance", json);
+        return writer.xml.toString();
+    }
+
+    private void element(String name, JsonNode value) {
+        boolean isMetadata = name.equals("metadata");
+        xml.append('<').append(name);
+        for (Map.Entry<String, JsonNode> field : value.properties()) {
+            if (!isMetadata && field.getKey().startsWith("@")) {
+                xml.append(' ').append(field.getKey().substring(1)).append("=\"");
+                text(field.getValue());
+                xml.append('"');
+            }
+        }
+        xml.append('>');
+        text(value);
+        for (Map.Entry<String, JsonNode> field : value.properties()) {
+            String key = field.getKey();
+            if (isMetadata) {
+                element(XmlNames.escape(key), field.getValue());
+            } else if (key.equals("$")) {
+                text(field.getValue());
+            } else if (!key.startsWith("@")) {
+                element(key.equals("overriddenStatus") ? "overriddenstatus" : key, field.getValue());
+            }
+        }
+        xml.append("</").append(name).append('>');
+    }
+
+    /** XML 1.0 has no way to say most control characters. */
+    private void text(JsonNode value) {
+        String text = value.asText();
+        for (int i = 0; i < text.length(); i++) {
+            char character = text.charAt(i);
+            switch (character) {
+                case '<' -> xml.append("&lt;");
+                case '>' -> xml.append("&gt;");
+                case '&' -> xml.append("&amp;");
+                case '"' -> xml.append("&quot;");
+                case '\t', '\n', '\r' -> xml.append("&#").append((int) character).append(';');
+                default -> xml.append(character < ' ' || character > '\uFFFD' ? '\uFFFD' : character);
+            }
+        }
+    }
+}
