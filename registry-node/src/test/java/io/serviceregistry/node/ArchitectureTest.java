@@ -148,7 +148,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule httpLibraryStaysInHttp = noClasses()
             .that()
-            .resideOutsideOfPackages(NODE + "http..", NODE + "boot..", NODE + "consul..")
+            .resideOutsideOfPackages(NODE + "http..", NODE + "boot..", NODE + "consul..", NODE + "eureka..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.linecorp.armeria..")
@@ -453,7 +453,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule doorsCallUseCases = noClasses()
             .that()
-            .resideInAnyPackage(NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..", NODE + "consul..")
+            .resideInAnyPackage(NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..", NODE + "consul..", NODE + "eureka..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(NODE + "boot..", NODE + "core.state..", NODE + "lease..", NODE + "raft..")

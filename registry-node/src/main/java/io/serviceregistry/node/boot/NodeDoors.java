@@ -8,6 +8,8 @@ import io.serviceregistry.node.consul.ConsulDoor;
 import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
+import io.serviceregistry.node.eureka.EurekaDoor;
+import io.serviceregistry.node.eureka.LocalSide;
 import io.serviceregistry.node.http.BrowserRules;
 import io.serviceregistry.node.http.HttpRoutes;
 import io.serviceregistry.node.http.PacedAnswers;
@@ -70,6 +72,11 @@ record NodeDoors(
             doors.add(consul);
             return consul.routes();
         });
+        if (config.eureka().door().enabled()) {
+            EurekaDoor eureka = eureka();
+            http.add(config.eureka().door(), () -> eureka.routes(threads.rpc()));
+            doors.add(eureka);
+        }
         doors.addAll(http.servers(List.of(new BrowserRules(cluster, tls.mode()), new PacedAnswers(answers)), calls));
         return doors.stream();
     }
@@ -100,6 +107,11 @@ record NodeDoors(
                         clock,
                         task -> NodeThreads.named(config.node().id() + '-' + task),
                         new Random(new SecureRandom().nextLong())));
+    }
+
+    private EurekaDoor eureka() {
+        LocalSide local = new LocalSide(cluster.id(), config.eureka().door().namespace(), useCases, () -> consensus.isLeaderReady() ? consensus.readyTerm() : 0, clock);
+        return new EurekaDoor(config.eureka().peers(), local, NodeThreads.named(config.node().id() + "-eureka"));
     }
 
     /** Some are made at a time, one on each thread, and together they are to leave the registry most of the heap. */

@@ -32,6 +32,20 @@ class RoutesAtTheGateClusterTest {
             GET    /services/_/instances              DISCOVER  READ
             POST   /deregister                        REGISTER  REGISTER ORDERS
             DELETE /deregister/_                      REGISTER  REGISTER
+            POST   /eureka/apps/_                    REGISTER  RENEW    INSTANCE
+            POST   /eureka/peerreplication/batch     REGISTER  RENEW    {'replicationList': [{'action': 'Register', 'instanceInfo': INSTANCE}]}
+            PUT    /eureka/apps/_/_                  REGISTER  RENEW
+            PUT    /eureka/apps/_/_/status?value=UP  REGISTER  RENEW
+            DELETE /eureka/apps/_/_/status           REGISTER  RENEW
+            PUT    /eureka/apps/_/_/metadata         REGISTER  RENEW
+            DELETE /eureka/apps/_/_                  REGISTER  RENEW
+            GET    /eureka/apps                      DISCOVER  READ
+            GET    /eureka/apps/delta                DISCOVER  READ
+            GET    /eureka/apps/_                    DISCOVER  READ
+            GET    /eureka/apps/_/_                  DISCOVER  READ
+            GET    /eureka/instances/_               DISCOVER  READ
+            GET    /eureka/vips/_                    DISCOVER  READ
+            GET    /eureka/svips/_                   DISCOVER  READ
             GET    /prometheus/sd                     DISCOVER  READ
             GET    /metrics                           ANY_GRANT LOOK
             GET    /health                            PUBLIC    -
@@ -78,6 +92,8 @@ class RoutesAtTheGateClusterTest {
 
     private static final String ORDERS = "{'serviceName': 'orders', 'host': '10.0.0.7', 'port': 1}";
 
+    private static final String INSTANCE = "{'app': 'orders', 'hostName': 'orders', 'ipAddr': '10.0.0.7', 'dataCenterInfo': {'name': 'MyOwn'}}";
+
     private final Queue<Action> asked = new ConcurrentLinkedQueue<>();
     private final NodeParts witnessed = new NodeParts() {
         @Override
@@ -89,7 +105,7 @@ class RoutesAtTheGateClusterTest {
     @Test
     void eachServesWhoHasItsRightAndNobodyElse(@TempDir Path directory) throws Exception {
         Path operators = Files.writeString(directory.resolve("operators"), "root " + Gates.hash("root"));
-        String closed = "auth: {mode: closed, operators: " + operators + '}';
+        String closed = "auth: {mode: closed, operators: " + operators + "}\neureka: {enabled: true}";
         List<String[]> rows = TABLE.replace("SERVICE", "/v1/namespaces/_/services/_")
                 .lines()
                 .map(line -> line.split(" +", 5))
@@ -99,7 +115,7 @@ class RoutesAtTheGateClusterTest {
                             .map(RoutesAtTheGateClusterTest::asInTheTable)
                             .distinct())
                     .containsExactlyInAnyOrderElementsOf(
-                            rows.stream().map(row -> row[0] + ' ' + row[1]).toList());
+                            rows.stream().map(row -> row[0] + ' ' + row[1].replaceFirst("\\?.*", "")).toList());
             NodesHttp http = new NodesHttp(nodes);
             for (SetGrant grant : Right.grants()) {
                 await().pollDelay(Duration.ZERO)
@@ -116,7 +132,7 @@ class RoutesAtTheGateClusterTest {
         String path = row[1].replaceFirst("^/(heartbeat|deregister)/_", "/$1/orders:10.0.0.7:1")
                 .replace("_", "orders")
                 .replace("FILE", "index.html");
-        String body = row.length > 4 ? row[4].replace("ORDERS", ORDERS).replace('\'', '"') : "";
+        String body = row.length > 4 ? row[4].replace("ORDERS", ORDERS).replace("INSTANCE", INSTANCE).replace('\'', '"') : "";
         for (Map.Entry<String, Verdict> caller :
                 Right.valueOf(row[2]).verdicts().entrySet()) {
             asked.clear();
@@ -136,7 +152,7 @@ class RoutesAtTheGateClusterTest {
         return method
                 + ' '
                 + route.substring(route.indexOf('/'))
-                        .replaceAll("/:[^/]+", "/_")
+                        .replaceAll("/:[^/]+", "/_").replaceFirst("^(/eureka)?/v2/", "/eureka/")
                         .replaceFirst("^/ui/.*(\\.(js|css|html|svg)|LICENSE)$", "/ui/FILE");
     }
 }

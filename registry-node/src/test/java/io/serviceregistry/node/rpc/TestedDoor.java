@@ -1,5 +1,7 @@
 package io.serviceregistry.node.rpc;
 
+import static org.awaitility.Awaitility.await;
+
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
