@@ -110,8 +110,14 @@ record NodeDoors(
     }
 
     private EurekaDoor eureka() {
-        LocalSide local = new LocalSide(cluster.id(), config.eureka().door().namespace(), useCases, () -> consensus.isLeaderReady() ? consensus.readyTerm() : 0, clock);
-        return new EurekaDoor(config.eureka().peers(), local, NodeThreads.named(config.node().id() + "-eureka"));
+        LocalSide local = new LocalSide(
+                cluster.id(),
+                config.eureka().door().namespace(),
+                useCases,
+                () -> consensus.isLeaderReady() ? consensus.readyTerm() : 0,
+                clock);
+        return new EurekaDoor(
+                config.eureka().peers(), local, NodeThreads.named(config.node().id() + "-eureka"));
     }
 
     /** Some are made at a time, one on each thread, and together they are to leave the registry most of the heap. */

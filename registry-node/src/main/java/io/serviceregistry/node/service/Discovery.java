@@ -131,13 +131,18 @@ public final class Discovery {
     }
 
     /** An instance for one who may register it, in whichever letter case its service has. It counts as a renewal. */
-    public CompletableFuture<Optional<InstanceView>> findForOwner(Caller caller, InstanceKey instance, ReadOptions read) {
+    public CompletableFuture<Optional<InstanceView>> findForOwner(
+            Caller caller, InstanceKey instance, ReadOptions read) {
         InstanceKey key = InstanceRules.key("key", instance);
         Pass pass = reads.admission().admit(caller, Action.RENEW, Need.of(Verb.REGISTER, key.service()));
-        return reads.view(pass, read).thenApply(from -> from.view().find(key).or(() -> Spellings.of(key.service(), from.view()).stream()
-                .filter(service -> from.rights().allow(Need.of(Verb.REGISTER, service)))
-                .flatMap(service -> from.view().find(new InstanceKey(service, key.instanceId())).stream())
-                .findFirst()));
+        return reads.view(pass, read)
+                .thenApply(from -> from.view()
+                        .find(key)
+                        .or(() -> Spellings.of(key.service(), from.view()).stream()
+                                .filter(service -> from.rights().allow(Need.of(Verb.REGISTER, service)))
+                                .flatMap(service ->
+                                        from.view().find(new InstanceKey(service, key.instanceId())).stream())
+                                .findFirst()));
     }
 
     /**

@@ -19,17 +19,23 @@ final class Spellings {
         for (int i = 0; i < service.service().length(); i++) {
             char letter = service.service().charAt(i);
             beginnings = beginnings.stream()
-                    .flatMap(begun -> Stream.of(begun + Character.toLowerCase(letter), begun + Character.toUpperCase(letter)))
+                    .flatMap(begun ->
+                            Stream.of(begun + Character.toLowerCase(letter), begun + Character.toUpperCase(letter)))
                     .distinct()
                     .filter(begun -> beginsAName(new ServiceKey(namespace, begun), view))
                     .limit(MAX_SPELLINGS)
                     .toList();
         }
-        return beginnings.stream().map(name -> new ServiceKey(namespace, name)).filter(view.image().services()::containsKey).toList();
+        return beginnings.stream()
+                .map(name -> new ServiceKey(namespace, name))
+                .filter(view.image().services()::containsKey)
+                .toList();
     }
 
     private static boolean beginsAName(ServiceKey begun, CatalogView view) {
         ServiceKey next = view.image().services().ceilingKey(begun);
-        return next != null && next.namespace().equals(begun.namespace()) && next.service().startsWith(begun.service());
+        return next != null
+                && next.namespace().equals(begun.namespace())
+                && next.service().startsWith(begun.service());
     }
 }

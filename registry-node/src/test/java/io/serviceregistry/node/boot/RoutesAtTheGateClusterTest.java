@@ -92,7 +92,8 @@ class RoutesAtTheGateClusterTest {
 
     private static final String ORDERS = "{'serviceName': 'orders', 'host': '10.0.0.7', 'port': 1}";
 
-    private static final String INSTANCE = "{'app': 'orders', 'hostName': 'orders', 'ipAddr': '10.0.0.7', 'dataCenterInfo': {'name': 'MyOwn'}}";
+    private static final String INSTANCE =
+            "{'app': 'orders', 'hostName': 'orders', 'ipAddr': '10.0.0.7', 'dataCenterInfo': {'name': 'MyOwn'}}";
 
     private final Queue<Action> asked = new ConcurrentLinkedQueue<>();
     private final NodeParts witnessed = new NodeParts() {
@@ -114,8 +115,9 @@ class RoutesAtTheGateClusterTest {
             assertThat(nodes.routes("n1").stream()
                             .map(RoutesAtTheGateClusterTest::asInTheTable)
                             .distinct())
-                    .containsExactlyInAnyOrderElementsOf(
-                            rows.stream().map(row -> row[0] + ' ' + row[1].replaceFirst("\\?.*", "")).toList());
+                    .containsExactlyInAnyOrderElementsOf(rows.stream()
+                            .map(row -> row[0] + ' ' + row[1].replaceFirst("\\?.*", ""))
+                            .toList());
             NodesHttp http = new NodesHttp(nodes);
             for (SetGrant grant : Right.grants()) {
                 await().pollDelay(Duration.ZERO)
@@ -132,7 +134,9 @@ class RoutesAtTheGateClusterTest {
         String path = row[1].replaceFirst("^/(heartbeat|deregister)/_", "/$1/orders:10.0.0.7:1")
                 .replace("_", "orders")
                 .replace("FILE", "index.html");
-        String body = row.length > 4 ? row[4].replace("ORDERS", ORDERS).replace("INSTANCE", INSTANCE).replace('\'', '"') : "";
+        String body = row.length > 4
+                ? row[4].replace("ORDERS", ORDERS).replace("INSTANCE", INSTANCE).replace('\'', '"')
+                : "";
         for (Map.Entry<String, Verdict> caller :
                 Right.valueOf(row[2]).verdicts().entrySet()) {
             asked.clear();
@@ -152,7 +156,8 @@ class RoutesAtTheGateClusterTest {
         return method
                 + ' '
                 + route.substring(route.indexOf('/'))
-                        .replaceAll("/:[^/]+", "/_").replaceFirst("^(/eureka)?/v2/", "/eureka/")
+                        .replaceAll("/:[^/]+", "/_")
+                        .replaceFirst("^(/eureka)?/v2/", "/eureka/")
                         .replaceFirst("^/ui/.*(\\.(js|css|html|svg)|LICENSE)$", "/ui/FILE");
     }
 }

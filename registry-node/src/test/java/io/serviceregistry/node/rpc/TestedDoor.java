@@ -1,7 +1,5 @@
 package io.serviceregistry.node.rpc;
 
-import static org.awaitility.Awaitility.await;
-
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
