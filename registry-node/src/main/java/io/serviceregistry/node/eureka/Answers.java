@@ -24,7 +24,8 @@ final class Answers {
     }
 
     static AggregatedHttpResponse json(HttpStatus status, JsonNode body) {
-        return AggregatedHttpResponse.of(headers(status).contentType(MediaType.JSON).build(), HttpData.ofUtf8(body.toString()));
+        return AggregatedHttpResponse.of(
+                headers(status).contentType(MediaType.JSON).build(), HttpData.ofUtf8(body.toString()));
     }
 
     static AggregatedHttpResponse error(HttpStatus status, String why) {
@@ -43,6 +44,8 @@ final class Answers {
     /** Some clients send the password of their URL only when they are asked for it. */
     private static ResponseHeadersBuilder headers(HttpStatus status) {
         ResponseHeadersBuilder headers = ResponseHeaders.builder(status);
-        return status.equals(HttpStatus.UNAUTHORIZED) ? headers.add(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"registry\"") : headers;
+        return status.equals(HttpStatus.UNAUTHORIZED)
+                ? headers.add(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"registry\"")
+                : headers;
     }
 }

@@ -30,10 +30,14 @@ final class Batch {
     private Batch() {}
 
     /** {@code instances} gives the lifecycle for an application and an id. */
-    static CompletableFuture<AggregatedHttpResponse> take(JsonNode body, BiFunction<String, String, Lifecycle> instances, long nowMillis) {
+    static CompletableFuture<AggregatedHttpResponse> take(
+            JsonNode body, BiFunction<String, String, Lifecycle> instances, long nowMillis) {
         JsonNode calls = body.path(LIST);
         if (!calls.isArray() || calls.size() > MAX_CALLS) {
-            throw InvalidFieldException.noting(LIST, calls.isArray() ? calls.size() + " calls" : "no list", "a list of at most " + MAX_CALLS + " calls");
+            throw InvalidFieldException.noting(
+                    LIST,
+                    calls.isArray() ? calls.size() + " calls" : "no list",
+                    "a list of at most " + MAX_CALLS + " calls");
         }
         Map<String, CompletableFuture<?>> lastById = new HashMap<>();
         List<CompletableFuture<AggregatedHttpResponse>> answers = new ArrayList<>();
@@ -47,10 +51,12 @@ final class Batch {
             answers.add(answer);
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> answer(answers.stream().map(CompletableFuture::join).toList()));
+                .thenApply(all ->
+                        answer(answers.stream().map(CompletableFuture::join).toList()));
     }
 
-    private static CompletableFuture<HttpStatus> call(Fields call, BiFunction<String, String, Lifecycle> instances, long nowMillis) {
+    private static CompletableFuture<HttpStatus> call(
+            Fields call, BiFunction<String, String, Lifecycle> instances, long nowMillis) {
         String action = call.required("action");
         if (action.equals("Register")) {
             EurekaInstance given = InstanceReader.read(call.json().path("instanceInfo"));
@@ -61,13 +67,17 @@ final class Batch {
             case "Heartbeat" -> instance.heartbeat(call.millis("lastDirtyTimestamp"));
             case "Cancel" -> instance.cancel(call.millis("lastDirtyTimestamp"));
             case "StatusUpdate" -> instance.override(EurekaStatus.read("status", call.text("status")));
-            case "DeleteStatusOverride" -> instance.clearOverride(EurekaStatus.read("status", call.text("status", "UNKNOWN")));
-            default -> throw new InvalidFieldException("action", action, "Register, Heartbeat, Cancel, StatusUpdate or DeleteStatusOverride");
+            case "DeleteStatusOverride" ->
+                instance.clearOverride(EurekaStatus.read("status", call.text("status", "UNKNOWN")));
+            default ->
+                throw new InvalidFieldException(
+                        "action", action, "Register, Heartbeat, Cancel, StatusUpdate or DeleteStatusOverride");
         };
     }
 
     private static AggregatedHttpResponse answer(List<AggregatedHttpResponse> answers) {
-        if (!answers.isEmpty() && answers.stream().allMatch(answer -> answer.status().equals(HttpStatus.FORBIDDEN))) {
+        if (!answers.isEmpty()
+                && answers.stream().allMatch(answer -> answer.status().equals(HttpStatus.FORBIDDEN))) {
             return answers.get(0);
         }
         ObjectNode json = JsonNodeFactory.instance.objectNode();

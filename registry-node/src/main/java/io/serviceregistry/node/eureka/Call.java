@@ -34,7 +34,11 @@ record Call(Caller caller, RequestHeaders headers, Map<String, String> names, Qu
                 names.put(places[i].substring(1), RawPath.name(parts[i]));
             }
         }
-        return new Call(new Caller(caller.address(), BUDGET, caller.credentials()), ctx.request().headers(), names, ctx.queryParams());
+        return new Call(
+                new Caller(caller.address(), BUDGET, caller.credentials()),
+                ctx.request().headers(),
+                names,
+                ctx.queryParams());
     }
 
     /** Empty when the route has none. */
@@ -59,6 +63,7 @@ record Call(Caller caller, RequestHeaders headers, Map<String, String> names, Qu
     }
 
     Map<String, String> parameters() {
-        return query.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first));
+        return query.stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first));
     }
 }

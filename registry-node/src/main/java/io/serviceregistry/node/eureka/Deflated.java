@@ -54,8 +54,12 @@ final class Deflated {
 
     /** The texts as one gzip file (RFC 1952). */
     static byte[] gzip(List<Deflated> texts) {
-        int bytes = GZIP_HEADER.length + texts.stream().mapToInt(Deflated::bytes).sum() + EMPTY_LAST_BLOCK.length + 2 * Integer.BYTES;
-        ByteBuffer file = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN).put(GZIP_HEADER);
+        int bytes = GZIP_HEADER.length
+                + texts.stream().mapToInt(Deflated::bytes).sum()
+                + EMPTY_LAST_BLOCK.length
+                + 2 * Integer.BYTES;
+        ByteBuffer file =
+                ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN).put(GZIP_HEADER);
         int crc = 0;
         int length = 0;
         for (Deflated text : texts) {

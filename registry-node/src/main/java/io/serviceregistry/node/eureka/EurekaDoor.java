@@ -25,14 +25,16 @@ public final class EurekaDoor implements Door {
     /** Starts no thread yet. */
     public EurekaDoor(List<ServerUrl> peers, LocalSide local, ThreadFactory threads) {
         this.local = local;
-        this.links = peers.stream().map(url -> new PeerLink(new EurekaPeer(url), local)).toList();
+        this.links = peers.stream()
+                .map(url -> new PeerLink(new EurekaPeer(url), local))
+                .toList();
         this.lists = Executors.newSingleThreadExecutor(threads); // Fetches bounds its queue
         this.turns = Executors.newScheduledThreadPool(links.size(), threads);
     }
 
     /** For an HTTP server; bodies are read on the executor. */
     public HttpRoutes routes(Executor bodies) {
-        return new EurekaRoutes(local.namespace(), local.useCases(), key -> links.forEach(link -> link.tell(key)), local.clock(), bodies, lists);
+        return new EurekaRoutes(local, errand -> links.forEach(link -> link.tell(errand)), bodies, lists);
     }
 
     @Override

@@ -41,7 +41,9 @@ final class EurekaMapper {
 
     /** What the registry's ids cannot have is percent-encoded. */
     static InstanceKey key(String namespace, String app, String id) {
-        String visible = INVISIBLE.matcher(id).replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20"));
+        String visible = INVISIBLE
+                .matcher(id)
+                .replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20"));
         return InstanceKey.of(namespace, app.toLowerCase(Locale.ROOT), visible);
     }
 
@@ -59,7 +61,8 @@ final class EurekaMapper {
         SortedMap<String, String> fitting = Fitting.metadata(all);
         Map<String, String> rest = new TreeMap<>(all);
         rest.keySet().removeAll(fitting.keySet());
-        String zoneOfAmazon = instance.json().at("/dataCenterInfo/metadata/availability-zone").asText();
+        String zoneOfAmazon =
+                instance.json().at("/dataCenterInfo/metadata/availability-zone").asText();
         long ttlMillis = instance.ttl().toMillis();
         return new InstanceDraft(
                 key,
@@ -71,7 +74,9 @@ final class EurekaMapper {
                 instance.status().reported(),
                 List.of(),
                 new LeaseTerms(ttlMillis, ttlMillis > LeaseTerms.MAX_TTL_MILLIS, 0L, false),
-                new Origin(instance.copy() ? OF_A_PEER : OF_A_CLIENT, instance.withMetadata(rest).json().toString()));
+                new Origin(
+                        instance.copy() ? OF_A_PEER : OF_A_CLIENT,
+                        instance.withMetadata(rest).json().toString()));
     }
 
     /** The default of one is the default of the other. */
@@ -111,13 +116,18 @@ final class EurekaMapper {
 
     private static List<Endpoint> endpointsAt(JsonNode json, String hostField) {
         String host = json.path(hostField).asText().replaceAll("^\\[|]$", "");
-        return Stream.concat(endpoint("https", host, json.path("securePort")), endpoint("http", host, json.path("port"))).toList();
+        return Stream.concat(
+                        endpoint("https", host, json.path("securePort")), endpoint("http", host, json.path("port")))
+                .toList();
     }
 
     /** None for port 0, with which Spring registers before it knows its random one. */
     private static Stream<Endpoint> endpoint(String scheme, String host, JsonNode port) {
-        String uri = scheme + "://" + new EndpointUri(scheme, host, port.path("$").asInt()).hostAndPort();
-        return port.path("@enabled").asBoolean() && EndpointUri.isValid(uri) ? Stream.of(new Endpoint(scheme, uri)) : Stream.empty();
+        String uri =
+                scheme + "://" + new EndpointUri(scheme, host, port.path("$").asInt()).hostAndPort();
+        return port.path("@enabled").asBoolean() && EndpointUri.isValid(uri)
+                ? Stream.of(new Endpoint(scheme, uri))
+                : Stream.empty();
     }
 
     /** The revision stands for the time of the last change: it is the same on every node, and grows. */

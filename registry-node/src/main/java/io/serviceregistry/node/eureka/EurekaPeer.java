@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /** A Eureka server, called as its peers call it. Blocks. By the JDK's older client, as the newer takes no host with an underscore. */
@@ -35,7 +36,9 @@ record EurekaPeer(ServerUrl url) {
     private static final int MAX_ANSWER_BYTES = 8 << 20;
 
     private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder().maxDocumentLength(MAX_LIST_BYTES).build())
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxDocumentLength(MAX_LIST_BYTES)
+                    .build())
             .build());
 
     /** One call of a batch. */
@@ -49,7 +52,7 @@ record EurekaPeer(ServerUrl url) {
         return action.equals("Register") ? call.set("instanceInfo", instance.json()) : call;
     }
 
-    /** Sends a batch, and answers with the status of each call. */
+    /** Sends a batch, and answers with the status of each call. One that is refused for its content is halved until the culprit is alone. */
     List<Integer> send(List<ObjectNode> calls) throws IOException {
         ObjectNode batch = JSON.createObjectNode();
         batch.putArray("replicationList").addAll(calls);
@@ -57,9 +60,22 @@ record EurekaPeer(ServerUrl url) {
         connection.setRequestProperty("Content-Type", Format.JSON.contentType());
         connection.setDoOutput(true);
         JSON.writeValue(connection.getOutputStream(), batch);
+        int status = connection.getResponseCode();
+        if (status == HttpURLConnection.HTTP_BAD_REQUEST || status == HttpURLConnection.HTTP_ENTITY_TOO_LARGE) {
+            connection.disconnect();
+            int half = calls.size() / 2;
+            return half == 0
+                    ? List.of(status)
+                    : Stream.concat(
+                                    send(calls.subList(0, half)).stream(),
+                                    send(calls.subList(half, calls.size())).stream())
+                            .toList();
+        }
         List<Integer> statuses = new ArrayList<>();
         try (InputStream answer = answer(connection)) {
-            JSON.readTree(answer.readNBytes(MAX_ANSWER_BYTES)).path("responseList").forEach(each -> statuses.add(each.path("statusCode").asInt()));
+            JSON.readTree(answer.readNBytes(MAX_ANSWER_BYTES))
+                    .path("responseList")
+                    .forEach(each -> statuses.add(each.path("statusCode").asInt()));
         }
         if (statuses.size() != calls.size()) {
             throw new IOException("it answered " + statuses.size() + " of " + calls.size() + " calls");
@@ -69,7 +85,8 @@ record EurekaPeer(ServerUrl url) {
 
     /** Tells of each instance that the server lists. */
     void fetch(Consumer<JsonNode> instances) throws IOException {
-        try (InputStream answer = answer(open("/apps/")); JsonParser json = JSON.createParser(answer)) {
+        try (InputStream answer = answer(open("/apps/"));
+                JsonParser json = JSON.createParser(answer)) {
             while (json.nextToken() != null) {
                 if (json.currentToken() == JsonToken.START_ARRAY && "instance".equals(json.currentName())) {
                     while (json.nextToken() == JsonToken.START_OBJECT) {
@@ -81,7 +98,8 @@ record EurekaPeer(ServerUrl url) {
     }
 
     private HttpURLConnection open(String path) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) URI.create(url + path).toURL().openConnection();
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create(url + path).toURL().openConnection();
         connection.setConnectTimeout(CONNECT_MILLIS);
         connection.setReadTimeout(READ_MILLIS);
         connection.setInstanceFollowRedirects(false); // the password is for this server alone
@@ -89,7 +107,9 @@ record EurekaPeer(ServerUrl url) {
         connection.setRequestProperty("Accept-Encoding", "gzip");
         connection.setRequestProperty(REPLICATION, "true");
         if (!url.userInfo().isEmpty()) {
-            connection.setRequestProperty("Authorization", "Basic " + Base64.getEncoder().encodeToString(url.userInfo().getBytes(UTF_8)));
+            connection.setRequestProperty(
+                    "Authorization",
+                    "Basic " + Base64.getEncoder().encodeToString(url.userInfo().getBytes(UTF_8)));
         }
         return connection;
     }

@@ -36,19 +36,20 @@ final class EurekaRoutes implements HttpRoutes {
 
     private final String namespace;
     private final UseCases useCases;
-    private final Consumer<InstanceKey> tellPeers;
+    private final PeerTalk peers;
     private final Clock clock;
     private final Executor bodies;
     private final Fetches fetches;
 
     /** Bodies are read on {@code bodies}; answers are encoded on {@code lists}, a thread that nothing else needs. */
-    EurekaRoutes(String namespace, UseCases useCases, Consumer<InstanceKey> tellPeers, Clock clock, Executor bodies, Executor lists) {
-        this.namespace = namespace;
-        this.useCases = useCases;
-        this.tellPeers = tellPeers;
-        this.clock = clock;
+    EurekaRoutes(LocalSide local, Consumer<Listed> errands, Executor bodies, Executor lists) {
+        this.namespace = local.namespace();
+        this.useCases = local.useCases();
+        this.peers = new PeerTalk(local, errands);
+        this.clock = local.clock();
         this.bodies = bodies;
-        this.fetches = new Fetches(lists, (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / SHARE_OF_ANSWERS));
+        this.fetches =
+                new Fetches(lists, (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / SHARE_OF_ANSWERS));
     }
 
     @Override
@@ -61,12 +62,27 @@ final class EurekaRoutes implements HttpRoutes {
         get(server, "/vips/:vip", Kind.VIP);
         get(server, "/svips/:vip", Kind.SECURE_VIP);
         post(server, "/apps/:app", this::register);
-        post(server, "/peerreplication/batch", (call, body) -> Batch.take(body, (app, id) -> instance(call, app, id, true), clock.wallMillis()));
+        post(
+                server,
+                "/peerreplication/batch",
+                (call, body) -> Batch.take(body, (app, id) -> instance(call, app, id, true), clock.wallMillis()));
         route(server, HttpMethod.PUT, INSTANCE, (ctx, call) -> heartbeat(call));
         change(server, HttpMethod.DELETE, INSTANCE, call -> instance(call).cancel(call.dirtyMillis()));
-        change(server, HttpMethod.PUT, INSTANCE + "/status", call -> instance(call).override(call.value("")));
-        change(server, HttpMethod.DELETE, INSTANCE + "/status", call -> instance(call).clearOverride(call.value("UNKNOWN")));
-        change(server, HttpMethod.PUT, INSTANCE + "/metadata", call -> instance(call).addMetadata(call.parameters()));
+        change(
+                server,
+                HttpMethod.PUT,
+                INSTANCE + "/status",
+                call -> instance(call).override(call.value("")));
+        change(
+                server,
+                HttpMethod.DELETE,
+                INSTANCE + "/status",
+                call -> instance(call).clearOverride(call.value("UNKNOWN")));
+        change(
+                server,
+                HttpMethod.PUT,
+                INSTANCE + "/metadata",
+                call -> instance(call).addMetadata(call.parameters()));
     }
 
     private CompletableFuture<AggregatedHttpResponse> register(Call call, JsonNode body) {
@@ -88,7 +104,9 @@ final class EurekaRoutes implements HttpRoutes {
     }
 
     private CompletableFuture<HttpResponse> fetch(Call call, Kind kind) {
-        String name = kind == Kind.INSTANCE ? EurekaMapper.key(namespace, "", call.name("id")).instanceId() : call.name("vip");
+        String name = kind == Kind.INSTANCE
+                ? EurekaMapper.key(namespace, "", call.name("id")).instanceId()
+                : call.name("vip");
         Question question = new Question(kind, call.name("app"), name);
         return useCases.pastChanges()
                 .namespace(call.caller(), namespace, StoredInstance.LOCAL)
@@ -102,36 +120,59 @@ final class EurekaRoutes implements HttpRoutes {
 
     private Lifecycle instance(Call call, String app, String id, boolean ofPeer) {
         InstanceKey key = EurekaMapper.key(namespace, app, id);
-        return new Lifecycle(new StoredInstance(useCases, call.caller(), key), ofPeer, () -> tellPeers.accept(key));
+        return new Lifecycle(new StoredInstance(useCases, call.caller(), key), ofPeer, peers);
     }
 
     private void get(ServerBuilder server, String path, Kind kind) {
         route(server, HttpMethod.GET, path, (ctx, call) -> fetch(call, kind));
     }
 
-    private static void change(ServerBuilder server, HttpMethod method, String path, Function<Call, CompletableFuture<HttpStatus>> write) {
-        route(server, method, path, (ctx, call) -> write.apply(call).thenApply(status -> Answers.empty(status).toHttpResponse()));
+    private static void change(
+            ServerBuilder server, HttpMethod method, String path, Function<Call, CompletableFuture<HttpStatus>> write) {
+        route(
+                server,
+                method,
+                path,
+                (ctx, call) -> write.apply(call)
+                        .thenApply(status -> Answers.empty(status).toHttpResponse()));
     }
 
-    private void post(ServerBuilder server, String path, BiFunction<Call, JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
-        route(server, HttpMethod.POST, path, (ctx, call) -> completedFuture(withBody(ctx, body -> write.apply(call, body))));
+    private void post(
+            ServerBuilder server,
+            String path,
+            BiFunction<Call, JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
+        route(
+                server,
+                HttpMethod.POST,
+                path,
+                (ctx, call) -> completedFuture(withBody(ctx, body -> write.apply(call, body))));
     }
 
     /** A body that is too large, or ends too early, is the server's to answer. */
-    private HttpResponse withBody(ServiceRequestContext ctx, Function<JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
-        CompletableFuture<AggregatedHttpResponse> answer = ctx.request().aggregate().thenCompose(request -> completedFuture(request)
-                .thenApplyAsync(whole -> Bodies.read(whole, (int) ctx.maxRequestLength()), bodies)
-                .thenCompose(write)
-                .exceptionally(Answers::failure));
+    private HttpResponse withBody(
+            ServiceRequestContext ctx, Function<JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
+        CompletableFuture<AggregatedHttpResponse> answer = ctx.request()
+                .aggregate()
+                .thenCompose(request -> completedFuture(request)
+                        .thenApplyAsync(whole -> Bodies.read(whole, (int) ctx.maxRequestLength()), bodies)
+                        .thenCompose(write)
+                        .exceptionally(Answers::failure));
         return HttpResponse.of(answer.thenApply(AggregatedHttpResponse::toHttpResponse));
     }
 
-    private static void route(ServerBuilder server, HttpMethod method, String path, BiFunction<ServiceRequestContext, Call, CompletableFuture<HttpResponse>> answer) {
+    private static void route(
+            ServerBuilder server,
+            HttpMethod method,
+            String path,
+            BiFunction<ServiceRequestContext, Call, CompletableFuture<HttpResponse>> answer) {
         for (String base : BASES) {
             String route = base + path;
-            server.route().methods(method).path(route).build((ctx, request) -> HttpResponse.of(completedFuture(Call.of(ctx, route))
-                    .thenCompose(call -> answer.apply(ctx, call))
-                    .exceptionally(failure -> Answers.failure(failure).toHttpResponse())));
+            server.route()
+                    .methods(method)
+                    .path(route)
+                    .build((ctx, request) -> HttpResponse.of(completedFuture(Call.of(ctx, route))
+                            .thenCompose(call -> answer.apply(ctx, call))
+                            .exceptionally(failure -> Answers.failure(failure).toHttpResponse())));
         }
     }
 }

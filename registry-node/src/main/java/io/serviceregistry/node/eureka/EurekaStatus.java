@@ -23,7 +23,9 @@ enum EurekaStatus {
     }
 
     static Optional<EurekaStatus> find(String text) {
-        return Stream.of(values()).filter(status -> status.name().equalsIgnoreCase(text.strip())).findAny();
+        return Stream.of(values())
+                .filter(status -> status.name().equalsIgnoreCase(text.strip()))
+                .findAny();
     }
 
     /** Of a field that must name one. */

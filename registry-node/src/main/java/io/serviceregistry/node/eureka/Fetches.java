@@ -37,24 +37,29 @@ final class Fetches {
     private final Executor thread;
     private final int maxBytes;
     private final ListEncoder encoder;
+    private final Vips vips;
     private final Kept<Key, Made> made;
     private final Map<Key, Waiting> waiting = new HashMap<>();
 
-    /** {@code maxBytes} is for the answers that are kept, and so for the largest one; their parts take half as much again. */
+    /** {@code maxBytes} is for the answers that are kept, and so for the largest one; what they are made of takes less again. */
     Fetches(Executor thread, int maxBytes) {
         this.thread = thread;
         this.maxBytes = maxBytes;
         this.encoder = new ListEncoder(maxBytes / 2);
+        this.vips = new Vips(maxBytes / 8);
         this.made = new Kept<>(maxBytes);
     }
 
-    CompletableFuture<AggregatedHttpResponse> answer(Question question, Format format, boolean gzip, NamespaceView view) {
+    CompletableFuture<AggregatedHttpResponse> answer(
+            Question question, Format format, boolean gzip, NamespaceView view) {
         Key key = new Key(question, format, gzip, view.audience());
         return findMade(key, view).map(CompletableFuture::completedFuture).orElseGet(() -> waitFor(key, view));
     }
 
     private Optional<AggregatedHttpResponse> findMade(Key key, NamespaceView view) {
-        return made.find(key).filter(kept -> kept.version() >= version(key, view)).map(Made::answer);
+        return made.find(key)
+                .filter(kept -> kept.version() >= version(key, view))
+                .map(Made::answer);
     }
 
     private static long version(Key key, NamespaceView view) {
@@ -65,7 +70,8 @@ final class Fetches {
     private synchronized CompletableFuture<AggregatedHttpResponse> waitFor(Key key, NamespaceView view) {
         Waiting others = waiting.get(key);
         if (others == null && waiting.size() == MAX_WAITING) {
-            return completedFuture(Answers.error(HttpStatus.SERVICE_UNAVAILABLE, MAX_WAITING + " different fetches wait already"));
+            return completedFuture(
+                    Answers.error(HttpStatus.SERVICE_UNAVAILABLE, MAX_WAITING + " different fetches wait already"));
         }
         CompletableFuture<AggregatedHttpResponse> answer =
                 others == null ? CompletableFuture.supplyAsync(() -> serve(key), thread) : others.answer();
@@ -85,12 +91,14 @@ final class Fetches {
 
     private AggregatedHttpResponse make(Key key, NamespaceView view) {
         Question question = key.question();
-        Question.Found found = question.find(view);
+        Question.Found found = question.find(view, vips);
         AggregatedHttpResponse answer = joined(key, encoder.encode(question.kind(), found, key.format()));
         made.put(
                 key,
                 new Made(question.version(found.revision(), view.from().state().timeMillis()), answer),
-                BYTES_OF_AN_ENTRY + 2L * (question.app().length() + question.name().length()) + answer.content().length());
+                BYTES_OF_AN_ENTRY
+                        + 2L * (question.app().length() + question.name().length())
+                        + answer.content().length());
         return answer;
     }
 
@@ -98,7 +106,10 @@ final class Fetches {
         if (parts.isEmpty()) {
             return Answers.empty(HttpStatus.NOT_FOUND);
         }
-        if (parts.stream().mapToLong(key.gzip() ? Deflated::bytes : Deflated::plainBytes).sum() > maxBytes) {
+        if (parts.stream()
+                        .mapToLong(key.gzip() ? Deflated::bytes : Deflated::plainBytes)
+                        .sum()
+                > maxBytes) {
             return Answers.error(
                     HttpStatus.SERVICE_UNAVAILABLE,
                     "the answer has more than " + maxBytes + " bytes: accept gzip, or give the node more heap");
@@ -109,6 +120,7 @@ final class Fetches {
         if (key.gzip()) {
             headers.add(HttpHeaderNames.CONTENT_ENCODING, "gzip");
         }
-        return AggregatedHttpResponse.of(headers.build(), HttpData.wrap(key.gzip() ? Deflated.gzip(parts) : Deflated.plain(parts)));
+        return AggregatedHttpResponse.of(
+                headers.build(), HttpData.wrap(key.gzip() ? Deflated.gzip(parts) : Deflated.plain(parts)));
     }
 }

@@ -6,8 +6,10 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.service.InvalidFieldException;
 import io.serviceregistry.node.service.NamespaceView;
+import io.serviceregistry.node.service.RejectedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +45,8 @@ final class FirstCopy {
         try {
             EurekaInstance instance = InstanceReader.read(json);
             // A server in self-preservation lists the dead.
-            boolean alive = local.clock().wallMillis() - instance.renewedMillis() < instance.ttl().toMillis() + SLACK_MILLIS;
+            boolean alive = local.clock().wallMillis() - instance.renewedMillis()
+                    < instance.ttl().toMillis() + SLACK_MILLIS;
             if (alive && !instance.wasSentBy(local.clusterId())) {
                 read.add(instance.replicated());
             }
@@ -64,7 +67,7 @@ final class FirstCopy {
             try {
                 if (view.from().view().find(stored.key()).isEmpty() && !lately.contains(Listed.Name.of(stored.key()))) {
                     writes.add(stored.register(null, instance)
-                            .exceptionallyCompose(failure -> StoredInstance.isOvertaken(failure) ? completedFuture(HttpStatus.OK) : failedFuture(failure)));
+                            .exceptionallyCompose(failure -> passOver(instance, failure)));
                 }
             } catch (InvalidFieldException e) {
                 leftOut(instance.id(), e);
@@ -74,7 +77,18 @@ final class FirstCopy {
         LocalSide.result(CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new)));
     }
 
-    private static void leftOut(String id, InvalidFieldException why) {
+    /** One that the registry rejects, as for a full service, does not keep the others out. */
+    private static CompletableFuture<HttpStatus> passOver(EurekaInstance instance, Throwable failure) {
+        if (!(Failures.cause(failure) instanceof RejectedException rejected)) {
+            return failedFuture(failure);
+        }
+        if (!StoredInstance.isOvertaken(rejected)) {
+            leftOut(instance.id(), rejected);
+        }
+        return completedFuture(HttpStatus.OK);
+    }
+
+    private static void leftOut(String id, RuntimeException why) {
         LOG.warn("Instance {} of Eureka is not copied: {}", Quoted.of(id), why.getMessage());
     }
 }

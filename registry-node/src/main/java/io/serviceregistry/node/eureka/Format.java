@@ -21,8 +21,10 @@ enum Format {
 
     String openList(long version, String hash) {
         return either(
-                "{\"applications\":{\"versions__delta\":\"" + version + "\",\"apps__hashcode\":\"" + hash + "\",\"application\":[",
-                "<applications><versions__delta>" + version + "</versions__delta><apps__hashcode>" + hash + "</apps__hashcode>");
+                "{\"applications\":{\"versions__delta\":\"" + version + "\",\"apps__hashcode\":\"" + hash
+                        + "\",\"application\":[",
+                "<applications><versions__delta>" + version + "</versions__delta><apps__hashcode>" + hash
+                        + "</apps__hashcode>");
     }
 
     String closeList() {

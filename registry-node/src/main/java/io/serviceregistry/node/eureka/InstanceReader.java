@@ -14,8 +14,15 @@ import java.util.Map;
  */
 final class InstanceReader {
     private static final List<String> TEXTS = List.of(
-            "appGroupName", "homePageUrl", "statusPageUrl", "healthCheckUrl", "secureHealthCheckUrl", "vipAddress",
-            "secureVipAddress", "asgName", "sid");
+            "appGroupName",
+            "homePageUrl",
+            "statusPageUrl",
+            "healthCheckUrl",
+            "secureHealthCheckUrl",
+            "vipAddress",
+            "secureVipAddress",
+            "asgName",
+            "sid");
 
     private static final String AMAZON = "Amazon";
     private static final List<String> DATA_CENTERS = List.of("MyOwn", AMAZON, "Netflix");
@@ -28,7 +35,9 @@ final class InstanceReader {
         String host = given.required("hostName");
         Fields dataCenter = given.object("dataCenterInfo");
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("instanceId", given.text("instanceId", dataCenter.object("metadata").text("instance-id", host)));
+        json.put(
+                "instanceId",
+                given.text("instanceId", dataCenter.object("metadata").text("instance-id", host)));
         json.put("hostName", host);
         json.put("app", given.required("app").toUpperCase(Locale.ROOT));
         json.put("ipAddr", given.required("ipAddr"));
@@ -70,13 +79,15 @@ final class InstanceReader {
         String name = DATA_CENTERS.stream()
                 .filter(given.text("name")::equalsIgnoreCase)
                 .findAny()
-                .orElseThrow(() -> new InvalidFieldException("dataCenterInfo.name", given.text("name"), "one of " + DATA_CENTERS));
+                .orElseThrow(() ->
+                        new InvalidFieldException("dataCenterInfo.name", given.text("name"), "one of " + DATA_CENTERS));
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         if (name.equals(AMAZON)) {
             json.put("@class", "com.netflix.appinfo.AmazonInfo").put("name", name);
             return json.set("metadata", metadata(given.object("metadata").texts()));
         }
-        return json.put("@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo").put("name", name);
+        return json.put("@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo")
+                .put("name", name);
     }
 
     private static ObjectNode lease(Fields given) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one caller does to one instance, by Eureka's rules. Never blocks; throws as the use cases do.
@@ -21,13 +22,19 @@ import java.util.function.UnaryOperator;
  * a client makes it the registry's own. A peer cancels only copies, and replaces nothing of another door that is alive.
  *
  * @param ofPeer true when a Eureka server replicates the call
- * @param tellPeers has the peers told of the instance as it is now, where the leader would see no reason to
  */
-record Lifecycle(StoredInstance stored, boolean ofPeer, Runnable tellPeers) {
+record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
     CompletableFuture<HttpStatus> register(EurekaInstance given, long nowMillis) {
         EurekaInstance fresh = (ofPeer ? given.replicated() : given).registeredAt(nowMillis);
         return stored.decide(found -> {
             Instance there = found.map(InstanceView::instance).orElse(null);
+            if (ofPeer && peers.isCancelled(stored.key(), given.dirtyMillis())) {
+                return completedFuture(OK);
+            }
+            if (ofPeer && peers.isEcho(stored.key(), given)) { // an operator has changed its metadata at the peer
+                return found.map(view -> edit(view, kept -> kept.adding(fresh.metadata())))
+                        .orElse(completedFuture(OK));
+            }
             if (there != null && EurekaMapper.isOfEureka(there)) {
                 return stored.saveAndRenew(there, merged(EurekaMapper.instance(there), fresh, nowMillis));
             }
@@ -45,9 +52,13 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, Runnable tellPeers) {
             return kept;
         }
         EurekaInstance next = overridden(
-                fresh.dirtyAt(dirtyMillis), kept.override() == UNKNOWN ? fresh.override() : kept.override(), kept.status());
-        // The same registration again: by way of another node, or with metadata that an operator changed at the peer.
-        return dirtyMillis == kept.dirtyMillis() ? next.registeredAt(kept.renewedMillis()).asCopy(ofPeer && kept.copy()) : next;
+                fresh.dirtyAt(dirtyMillis),
+                kept.override() == UNKNOWN ? fresh.override() : kept.override(),
+                kept.status());
+        // The same registration again, as by way of another node.
+        return dirtyMillis == kept.dirtyMillis()
+                ? next.registeredAt(kept.renewedMillis()).asCopy(ofPeer && kept.copy())
+                : next;
     }
 
     /** Who says that it does not run is believed; else the override holds, else the status that it had. */
@@ -64,10 +75,16 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, Runnable tellPeers) {
     /** 404 asks for a registration; 409 tells a peer that the record here is newer. {@code dirtyMillis} may be 0. */
     CompletableFuture<HttpStatus> heartbeat(long dirtyMillis) {
         return stored.renewOrDecide(
-                there -> EurekaMapper.isOfEureka(there)
-                        && EurekaMapper.isCopy(there) == ofPeer
-                        && !isOutdated(EurekaMapper.instance(there), dirtyMillis),
-                ifThere(view -> heartbeat(view.instance(), dirtyMillis)));
+                        there -> EurekaMapper.isOfEureka(there)
+                                && EurekaMapper.isCopy(there) == ofPeer
+                                && !isOutdated(EurekaMapper.instance(there), dirtyMillis),
+                        ifThere(view -> heartbeat(view.instance(), dirtyMillis)))
+                .thenApply(status -> {
+                    if (ofPeer && status.equals(NOT_FOUND)) {
+                        peers.askedFor(stored.key(), dirtyMillis);
+                    }
+                    return status;
+                });
     }
 
     private CompletableFuture<HttpStatus> heartbeat(Instance there, long dirtyMillis) {
@@ -92,16 +109,29 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, Runnable tellPeers) {
         return dirtyMillis != 0 && dirtyMillis < kept.dirtyMillis();
     }
 
-    /** A peer's cancel of what is no copy comes from the process that had the id before. The peer has lost the new one by it. */
     CompletableFuture<HttpStatus> cancel(long dirtyMillis) {
-        return stored.decide(ifThere(view -> {
-            Instance there = view.instance();
-            if (ofPeer && !EurekaMapper.isCopy(there)) {
-                tellPeers.run();
-                return completedFuture(OK);
-            }
-            return ofPeer && isOlder(dirtyMillis, EurekaMapper.instance(there)) ? completedFuture(OK) : stored.deregister(there);
-        }));
+        return stored.decide(
+                ofPeer
+                        ? found -> cancelForPeer(found.orElse(null), dirtyMillis)
+                        : ifThere(view -> stored.deregister(view.instance()).thenApply(done -> forwarded(view, true))));
+    }
+
+    /** A cancel of what is no copy comes from the process that had the id before. The peer has lost the new one by it. */
+    private CompletableFuture<HttpStatus> cancelForPeer(@Nullable InstanceView view, long dirtyMillis) {
+        if (view == null) {
+            peers.cancelled(stored.key(), dirtyMillis);
+            return completedFuture(NOT_FOUND);
+        }
+        if (!EurekaMapper.isCopy(view.instance())) {
+            peers.tell(view, false);
+            return completedFuture(OK);
+        }
+        EurekaInstance kept = EurekaMapper.instance(view.instance());
+        if (isOlder(dirtyMillis, kept)) {
+            return completedFuture(OK);
+        }
+        peers.cancelled(stored.key(), kept.dirtyMillis());
+        return stored.deregister(view.instance());
     }
 
     /**
@@ -114,7 +144,7 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, Runnable tellPeers) {
                 return stored.clearOverride(view).thenCompose(cleared -> edit(kept -> kept.withStatus(status, status)));
             }
             return EurekaMapper.isOfEureka(view.instance())
-                    ? edit(view.instance(), kept -> kept.withStatus(status, status))
+                    ? edit(view, kept -> kept.withStatus(status, status))
                     : stored.setOverride(view.instance(), status);
         }));
     }
@@ -122,30 +152,35 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, Runnable tellPeers) {
     /** With UNKNOWN the next heartbeat is refused, and the instance says anew how it is. */
     CompletableFuture<HttpStatus> clearOverride(EurekaStatus status) {
         return stored.decide(ifThere(stored::clearOverride))
-                .thenCompose(cleared -> edit(kept -> kept.override() == UNKNOWN && status == UNKNOWN ? kept : kept.withStatus(status, UNKNOWN)));
+                .thenCompose(cleared -> edit(kept ->
+                        kept.override() == UNKNOWN && status == UNKNOWN ? kept : kept.withStatus(status, UNKNOWN)));
     }
 
     CompletableFuture<HttpStatus> addMetadata(Map<String, String> entries) {
         return stored.decide(ifThere(view -> EurekaMapper.isOfEureka(view.instance())
-                ? edit(view.instance(), kept -> kept.adding(entries))
+                ? edit(view, kept -> kept.adding(entries))
                 : stored.addMetadata(view.instance(), entries)));
     }
 
     /** Leaves an instance of another door as it is. */
     private CompletableFuture<HttpStatus> edit(UnaryOperator<EurekaInstance> change) {
-        return stored.decide(ifThere(view -> edit(view.instance(), change)));
+        return stored.decide(ifThere(view -> edit(view, change)));
     }
 
-    private CompletableFuture<HttpStatus> edit(Instance there, UnaryOperator<EurekaInstance> change) {
+    private CompletableFuture<HttpStatus> edit(InstanceView view, UnaryOperator<EurekaInstance> change) {
+        Instance there = view.instance();
         if (!EurekaMapper.isOfEureka(there)) {
             return completedFuture(OK);
         }
-        return stored.save(there, change.apply(EurekaMapper.instance(there))).thenApply(status -> {
-            if (!ofPeer && EurekaMapper.isCopy(there)) {
-                tellPeers.run();
-            }
-            return status;
-        });
+        return stored.save(there, change.apply(EurekaMapper.instance(there))).thenApply(done -> forwarded(view, false));
+    }
+
+    /** What a client has done to a copy is news to its server. */
+    private HttpStatus forwarded(InstanceView view, boolean deleted) {
+        if (!ofPeer && EurekaMapper.isCopy(view.instance())) {
+            peers.tell(view, deleted);
+        }
+        return OK;
     }
 
     private static StoredInstance.Decision ifThere(Function<InstanceView, CompletableFuture<HttpStatus>> step) {

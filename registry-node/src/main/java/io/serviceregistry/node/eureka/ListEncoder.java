@@ -31,12 +31,18 @@ final class ListEncoder {
     List<Deflated> encode(Question.Kind kind, Question.Found found, Format format) {
         Collection<Listed> instances = found.instances();
         return switch (kind) {
-            case INSTANCE -> instances.stream()
-                    .limit(1)
-                    .map(one -> new Deflated(format.openSingle("instance") + format.instance(one) + format.closeSingle()))
-                    .toList();
-            case APP -> instances.isEmpty() ? List.of() : apps(format.openSingle("application"), instances, format.closeSingle(), format);
-            case ALL, DELTA, VIP, SECURE_VIP -> apps(format.openList(found.revision(), found.hash()), instances, format.closeList(), format);
+            case INSTANCE ->
+                instances.stream()
+                        .limit(1)
+                        .map(one -> new Deflated(
+                                format.openSingle("instance") + format.instance(one) + format.closeSingle()))
+                        .toList();
+            case APP ->
+                instances.isEmpty()
+                        ? List.of()
+                        : apps(format.openSingle("application"), instances, format.closeSingle(), format);
+            case ALL, DELTA, VIP, SECURE_VIP ->
+                apps(format.openList(found.revision(), found.hash()), instances, format.closeList(), format);
         };
     }
 
@@ -62,7 +68,8 @@ final class ListEncoder {
     }
 
     private Deflated run(String previousApp, List<Listed> instances, Format format) {
-        Run run = new Run(format, previousApp, instances.stream().map(Listed::version).toList());
+        Run run = new Run(
+                format, previousApp, instances.stream().map(Listed::version).toList());
         return runs.find(run).orElseGet(() -> {
             StringBuilder text = new StringBuilder();
             String previous = previousApp;

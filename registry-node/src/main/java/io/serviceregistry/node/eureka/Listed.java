@@ -53,7 +53,8 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
                 finelyWeighted.add(name.app());
             }
         });
-        all.replaceAll((name, listed) -> finelyWeighted.contains(name.app()) ? new Listed(name, listed.view, 1, false) : listed);
+        all.replaceAll((name, listed) ->
+                finelyWeighted.contains(name.app()) ? new Listed(name, listed.view, 1, false) : listed);
         return all;
     }
 
@@ -63,7 +64,8 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
         for (Change change : changes) {
             InstanceView before = change.before();
             if (before != null && canBeShown(before)) {
-                former.computeIfAbsent(Name.of(change.key()), name -> new Listed(name, before, InstanceSpec.DEFAULT_WEIGHT, true));
+                former.computeIfAbsent(
+                        Name.of(change.key()), name -> new Listed(name, before, InstanceSpec.DEFAULT_WEIGHT, true));
             }
         }
         return former;
@@ -74,7 +76,8 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
     }
 
     private static boolean canBeShown(InstanceView view) {
-        return EurekaMapper.isOfEureka(view.instance()) || !view.instance().spec().endpoints().isEmpty();
+        return EurekaMapper.isOfEureka(view.instance())
+                || !view.instance().spec().endpoints().isEmpty();
     }
 
     Instance instance() {
@@ -95,20 +98,23 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
         return unknown ? EurekaStatus.UNKNOWN : EurekaStatus.of(view.status());
     }
 
-    /** Whether a field with VIPs, with commas between them, has this one. Most documents need not be parsed for that. */
+    /** False for a copy of what a Eureka server has. */
+    boolean isOwn() {
+        return !EurekaMapper.isCopy(instance());
+    }
+
     boolean hasVip(String field, String vip) {
-        if (!EurekaMapper.isOfEureka(instance())) {
-            return instance().key().service().service().equals(vip);
-        }
-        return instance().spec().origin().document().contains(vip)
-                && Stream.of(shown().json().path(field).asText().split(",")).map(String::strip).anyMatch(vip::equals);
+        return Vips.in(EurekaMapper.instance(instance()), field).anyMatch(vip::equals);
     }
 
     EurekaInstance shown() {
         EurekaInstance own = EurekaMapper.instance(instance());
         StatusOverride override = view.override();
         EurekaInstance shown = own.withStatus(
-                status(), override == null ? own.override() : EurekaStatus.of(override.status().effective()));
+                status(),
+                override == null
+                        ? own.override()
+                        : EurekaStatus.of(override.status().effective()));
         int weight = instance().spec().weight();
         return weightUnit != 1 && weight == EurekaMapper.weight(own)
                 ? shown

@@ -32,7 +32,8 @@ public record LocalSide(String clusterId, String namespace, UseCases useCases, L
 
     /** The instances that were changed or removed in the last minutes, as they were before. */
     static SortedMap<Listed.Name, Listed> former(NamespaceView view) {
-        return Listed.before(view.changesSince(view.from().state().timeMillis() - Question.DELTA_MILLIS).changes());
+        return Listed.before(view.changesSince(view.from().state().timeMillis() - Question.DELTA_MILLIS)
+                .changes());
     }
 
     /** Like {@code join}, but a node that stops can interrupt it. */

@@ -6,126 +6,184 @@ import io.serviceregistry.node.eureka.Listed.Name;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.ObjIntConsumer;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Brings one Eureka server up to date with the registry's own instances. It keeps what the server was told, and no queue: however long
- * the server is away, it then gets the difference. Blocks; confined to its {@link PeerLink}.
+ * the server is away, it then gets the difference. Each step stands alone, and what fails is due again. Blocks; confined to its {@link
+ * PeerLink}.
  */
 final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
-    /** Of the largest instances, two calls each, these stay below a megabyte. */
+    /** Of the largest instances, these stay below a megabyte. */
     private static final int PER_BATCH = 32;
 
     /** Eureka's default, by which its self-preservation counts. */
     private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(30);
 
-    private record Told(Listed listed, long heartbeatAtNanos) {}
+    /** A cancel that a server has not taken by then is left to its own eviction. */
+    private static final Duration CANCEL_WITHIN = Duration.ofMinutes(10);
+
+    private enum Registration {
+        /** The server may have it or not: sent again at once. */
+        UNSURE,
+        /** Sent again after the next heartbeat. */
+        REFUSED,
+        TAKEN
+    }
+
+    private record Told(Listed listed, Registration registration, long heartbeatAtNanos) {}
 
     private final EurekaPeer peer;
     private final String clusterId;
     private final Clock clock;
     private final Map<Name, Told> told = new HashMap<>();
 
-    /** {@code removed} are those that a former leader may not have cancelled any more. */
-    Outbox(EurekaPeer peer, String clusterId, Clock clock, Collection<Listed> removed) {
+    /** {@code removed} are cancelled unless they are there again. */
+    Outbox(EurekaPeer peer, String clusterId, Clock clock, Stream<Listed> removed) {
         this.peer = peer;
         this.clusterId = clusterId;
         this.clock = clock;
-        removed.stream().filter(Outbox::isOwn).forEach(this::note);
+        removed.forEach(listed -> note(listed, Registration.UNSURE));
     }
 
-    /** Sends what is due when these are all instances. What fails is due again. */
-    void send(SortedMap<Name, Listed> all) throws IOException {
-        told.keySet().removeIf(name -> all.containsKey(name) && !isOwn(all.get(name))); // it has moved there
-        List<Listed> changed = new ArrayList<>();
-        List<Listed> due = new ArrayList<>();
-        long nowNanos = clock.monotonicNanos();
-        all.values().stream().filter(Outbox::isOwn).forEach(listed -> {
-            Told last = told.get(listed.name());
-            if (last == null || !last.listed().version().equals(listed.version())) {
-                changed.add(listed);
-            } else if (nowNanos - last.heartbeatAtNanos() >= 0) {
-                due.add(listed);
-            }
-        });
-        register(changed);
-        cancel(told.values().stream().map(Told::listed).filter(listed -> !all.containsKey(listed.name())).toList());
-        renew(due);
-    }
-
-    /** A server keeps an override through registrations, so each is preceded by what holds now. */
-    void register(List<Listed> instances) throws IOException {
-        exchange(instances, instance -> List.of(
-                EurekaPeer.call(instance.override() == EurekaStatus.UNKNOWN ? "DeleteStatusOverride" : "StatusUpdate", instance),
-                EurekaPeer.call("Register", instance.copy() ? instance : instance.sentBy(clusterId))),
-                (listed, status) -> {
-                    if (!HttpStatus.valueOf(status).isSuccess()) { // tried again when its heartbeat is refused
-                        LOG.warn("Eureka at {} refuses {} with {}", peer.url(), listed.instance().key(), status);
-                    }
-                    note(listed);
-                });
-    }
-
-    private void renew(List<Listed> instances) throws IOException {
-        List<Listed> unknown = new ArrayList<>();
-        exchange(instances, "Heartbeat", (listed, status) -> {
-            if (status == HttpStatus.NOT_FOUND.code()) {
-                unknown.add(listed);
-            } else {
-                note(listed);
-            }
-        });
-        register(unknown);
-    }
-
-    /** A server cancels whatever has the id. It answers a heartbeat with 409 when that is a newer registration. */
-    private void cancel(List<Listed> instances) throws IOException {
-        List<Listed> ours = new ArrayList<>();
-        exchange(instances, "Heartbeat", (listed, status) -> {
-            if (status == HttpStatus.CONFLICT.code()) {
-                told.remove(listed.name());
-            } else {
-                ours.add(listed);
-            }
-        });
-        exchange(ours, "Cancel", (listed, status) -> told.remove(listed.name()));
-    }
-
-    private void exchange(List<Listed> instances, String action, ObjIntConsumer<Listed> answered) throws IOException {
-        exchange(instances, instance -> List.of(EurekaPeer.call(action, instance)), answered);
-    }
-
-    /** Each instance has equally many calls, and is answered with the status of its last. */
-    private void exchange(List<Listed> instances, Function<EurekaInstance, List<ObjectNode>> calls, ObjIntConsumer<Listed> answered) throws IOException {
-        for (int from = 0; from < instances.size(); from += PER_BATCH) {
-            List<Listed> batch = instances.subList(from, Math.min(instances.size(), from + PER_BATCH));
-            List<Integer> statuses = peer.send(batch.stream().map(Listed::shown).map(calls).flatMap(List::stream).toList());
-            int each = statuses.size() / batch.size();
+    /** Registers those that the server does not have as they are. It keeps an override through registrations, so that is sent first. */
+    void register(Collection<Listed> instances) throws IOException {
+        for (List<Listed> batch : batches(instances.stream().filter(this::isNews))) {
+            batch.forEach(listed -> note(listed, Registration.UNSURE));
+            List<Integer> ofOverrides = send(
+                    batch,
+                    instance -> EurekaPeer.call(
+                            instance.override() == EurekaStatus.UNKNOWN ? "DeleteStatusOverride" : "StatusUpdate",
+                            instance));
+            List<Integer> statuses = send(
+                    batch,
+                    instance -> EurekaPeer.call("Register", instance.copy() ? instance : instance.sentBy(clusterId)));
             for (int i = 0; i < batch.size(); i++) {
-                answered.accept(batch.get(i), statuses.get((i + 1) * each - 1));
+                int status = isDone(ofOverrides.get(i)) ? statuses.get(i) : ofOverrides.get(i);
+                note(batch.get(i), isDone(status) ? Registration.TAKEN : Registration.REFUSED);
+                if (!isDone(status)) {
+                    LOG.warn(
+                            "Eureka at {} refuses {} with {}",
+                            peer.url(),
+                            batch.get(i).instance().key(),
+                            status);
+                }
             }
         }
     }
 
-    private void note(Listed listed) {
-        EurekaInstance instance = EurekaMapper.instance(listed.instance());
-        Duration interval = Collections.min(List.of(instance.renewalInterval(), instance.ttl().dividedBy(3), LONGEST_INTERVAL));
-        told.put(listed.name(), new Told(listed, clock.monotonicNanos() + interval.toNanos()));
+    /** Sends the heartbeats that are due. Instances that the server turns out to lack are left to {@link #register}. */
+    void renew(Collection<Listed> instances) throws IOException {
+        Stream<Told> known =
+                instances.stream().map(listed -> told.get(listed.name())).filter(Objects::nonNull);
+        for (List<Told> batch : batches(known.filter(last -> isOverdue(last, Duration.ZERO)))) {
+            List<Integer> statuses = send(batch.stream().map(Told::listed).toList(), "Heartbeat");
+            for (int i = 0; i < batch.size(); i++) {
+                renewed(batch.get(i), statuses.get(i));
+            }
+        }
     }
 
-    private static boolean isOwn(Listed listed) {
-        return !EurekaMapper.isCopy(listed.instance());
+    /** An instance of another door has no timestamp to win with: the record that its id had as a client of Eureka must go first. */
+    private void renewed(Told last, int status) throws IOException {
+        Listed listed = last.listed();
+        boolean hidden = status == HttpStatus.CONFLICT.code()
+                && !EurekaMapper.isOfEureka(listed.instance())
+                && listed.view().answersAsHealthy();
+        if (hidden) {
+            var unused = send(List.of(listed), "Cancel");
+        }
+        boolean taken = last.registration() == Registration.TAKEN && status != HttpStatus.NOT_FOUND.code() && !hidden;
+        told.put(
+                listed.name(),
+                new Told(listed, taken ? Registration.TAKEN : Registration.UNSURE, nextHeartbeatNanos(listed)));
+    }
+
+    /** Cancels what is not among these. A server cancels whatever has the id, but answers a heartbeat with 409 when that is newer. */
+    void cancelAllBut(Map<Name, Listed> all) throws IOException {
+        told.values().removeIf(last -> {
+            Listed now = all.get(last.listed().name());
+            return now == null ? isOverdue(last, CANCEL_WITHIN) : !now.isOwn(); // it has moved there
+        });
+        for (List<Listed> batch :
+                batches(told.values().stream().map(Told::listed).filter(listed -> !all.containsKey(listed.name())))) {
+            forget(batch, "Heartbeat", status -> status == HttpStatus.CONFLICT.code());
+            forget(
+                    batch.stream()
+                            .filter(listed -> told.containsKey(listed.name()))
+                            .toList(),
+                    "Cancel",
+                    Outbox::isDone);
+        }
+    }
+
+    private void forget(List<Listed> batch, String action, IntPredicate when) throws IOException {
+        List<Integer> statuses = send(batch, action);
+        for (int i = 0; i < batch.size(); i++) {
+            if (when.test(statuses.get(i))) {
+                told.remove(batch.get(i).name());
+            }
+        }
+    }
+
+    private List<Integer> send(List<Listed> batch, String action) throws IOException {
+        return send(batch, instance -> EurekaPeer.call(action, instance));
+    }
+
+    private List<Integer> send(List<Listed> batch, Function<EurekaInstance, ObjectNode> call) throws IOException {
+        return batch.isEmpty()
+                ? List.of()
+                : peer.send(batch.stream().map(Listed::shown).map(call).toList());
+    }
+
+    private boolean isNews(Listed listed) {
+        Told last = told.get(listed.name());
+        return last == null
+                || last.registration() == Registration.UNSURE
+                || !last.listed().version().equals(listed.version());
+    }
+
+    private boolean isOverdue(Told last, Duration by) {
+        return clock.monotonicNanos() - last.heartbeatAtNanos() >= by.toNanos();
+    }
+
+    /** Only a registration that is taken stands for a heartbeat. */
+    private void note(Listed listed, Registration registration) {
+        Told last = told.get(listed.name());
+        long atNanos = last == null || registration == Registration.TAKEN
+                ? nextHeartbeatNanos(listed)
+                : last.heartbeatAtNanos();
+        told.put(listed.name(), new Told(listed, registration, atNanos));
+    }
+
+    private long nextHeartbeatNanos(Listed listed) {
+        EurekaInstance instance = EurekaMapper.instance(listed.instance());
+        Duration interval = Collections.min(
+                List.of(instance.renewalInterval(), instance.ttl().dividedBy(3), LONGEST_INTERVAL));
+        return clock.monotonicNanos() + interval.toNanos();
+    }
+
+    private static boolean isDone(int status) {
+        return HttpStatus.valueOf(status).isSuccess() || status == HttpStatus.NOT_FOUND.code();
+    }
+
+    private static <T> List<List<T>> batches(Stream<T> items) {
+        List<T> all = items.toList();
+        return IntStream.iterate(0, from -> from < all.size(), from -> from + PER_BATCH)
+                .mapToObj(from -> all.subList(from, Math.min(all.size(), from + PER_BATCH)))
+                .toList();
     }
 }

@@ -1,12 +1,10 @@
 package io.serviceregistry.node.eureka;
 
 import io.serviceregistry.node.config.Quoted;
-import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.service.NamespaceView;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +33,7 @@ final class PeerLink {
 
     private final EurekaPeer peer;
     private final LocalSide local;
-    private final BlockingQueue<Listed.Name> errands = new LinkedBlockingQueue<>(MAX_ERRANDS);
+    private final BlockingQueue<Listed> errands = new LinkedBlockingQueue<>(MAX_ERRANDS);
     private final Set<String> failing = new HashSet<>();
     private @Nullable Outbox outbox;
     private long term;
@@ -46,9 +45,9 @@ final class PeerLink {
         this.local = local;
     }
 
-    /** Has this node send an instance with its next turn, leader or not. Any thread. */
-    void tell(InstanceKey key) {
-        var unused = errands.offer(Listed.Name.of(key));
+    /** Has this node send an instance as it then is, or its cancel, with its next turn, leader or not. Any thread. */
+    void tell(Listed listed) {
+        var unused = errands.offer(listed);
     }
 
     void turn() {
@@ -59,7 +58,10 @@ final class PeerLink {
             copied = false;
             copyAtNanos = local.clock().monotonicNanos();
         }
-        if (term != 0 || !errands.isEmpty()) {
+        if (!errands.isEmpty()) {
+            attempt("Forwarding to", this::runErrands);
+        }
+        if (term != 0) {
             attempt("Replication to", this::send);
         }
         if (term != 0 && !copied && local.clock().monotonicNanos() - copyAtNanos >= 0) {
@@ -68,21 +70,35 @@ final class PeerLink {
         }
     }
 
-    private void send() throws IOException {
-        List<Listed.Name> asked = List.copyOf(errands); // before the view, which then has what they are about
-        NamespaceView view = local.view();
-        SortedMap<Listed.Name, Listed> all = Listed.all(view.instances(any -> true));
-        outbox(List.of()).register(asked.stream().distinct().map(all::get).filter(Objects::nonNull).toList());
+    private void runErrands() throws IOException {
+        List<Listed> asked = List.copyOf(errands); // before the view, which then has what they are about
+        SortedMap<Listed.Name, Listed> all = Listed.all(local.view().instances(any -> true));
+        Outbox once = outbox(asked.stream().filter(Listed::deleted));
+        once.register(asked.stream()
+                .filter(errand -> !errand.deleted())
+                .map(Listed::name)
+                .distinct()
+                .map(all::get)
+                .filter(Objects::nonNull)
+                .toList());
+        once.cancelAllBut(all);
         asked.forEach(done -> errands.remove());
-        if (term != 0) {
-            if (outbox == null) {
-                outbox = outbox(LocalSide.former(view).values());
-            }
-            outbox.send(all);
-        }
     }
 
-    private Outbox outbox(Collection<Listed> removed) {
+    /** A new leader cancels what was removed lately: the former one may not have. */
+    private void send() throws IOException {
+        NamespaceView view = local.view();
+        SortedMap<Listed.Name, Listed> all = Listed.all(view.instances(any -> true));
+        List<Listed> own = all.values().stream().filter(Listed::isOwn).toList();
+        Outbox ofTheTerm =
+                outbox == null ? outbox(LocalSide.former(view).values().stream().filter(Listed::isOwn)) : outbox;
+        outbox = ofTheTerm;
+        attempt("Cancelling at", () -> ofTheTerm.cancelAllBut(all));
+        attempt("Renewing at", () -> ofTheTerm.renew(own));
+        ofTheTerm.register(own);
+    }
+
+    private Outbox outbox(Stream<Listed> removed) {
         return new Outbox(peer, local.clusterId(), local.clock(), removed);
     }
 
@@ -105,7 +121,11 @@ final class PeerLink {
             }
         } catch (IOException | RuntimeException e) {
             if (!Thread.currentThread().isInterrupted() && failing.add(what)) {
-                LOG.warn("{} Eureka at {} fails, and is tried again: {}", what, peer.url(), Quoted.message(Failures.cause(e).toString()));
+                LOG.warn(
+                        "{} Eureka at {} fails, and is tried again: {}",
+                        what,
+                        peer.url(),
+                        Quoted.message(Failures.cause(e).toString()));
             }
         }
     }

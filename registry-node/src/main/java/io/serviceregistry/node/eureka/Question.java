@@ -1,5 +1,8 @@
 package io.serviceregistry.node.eureka;
 
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.service.NamespaceView;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -7,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -44,13 +48,28 @@ record Question(Kind kind, String app, String name) {
         return revision + (kind == Kind.DELTA ? timeMillis / DELTA_STEP_MILLIS : 0);
     }
 
-    Found find(NamespaceView view) {
-        SortedMap<Listed.Name, Listed> all = Listed.all(view.instances(service -> app.isEmpty() || service.equalsIgnoreCase(app)));
+    Found find(NamespaceView view, Vips vips) {
+        Set<String> apps = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        view.forEachService((service, revision) -> {
+            if (concerns(service, revision, view.from().view(), vips)) {
+                apps.add(service.service());
+            }
+        });
+        SortedMap<Listed.Name, Listed> all = Listed.all(view.instances(apps::contains));
         if (kind == Kind.DELTA) {
             return delta(view, all);
         }
         List<Listed> wanted = all.values().stream().filter(this::wants).toList();
         return new Found(wanted, hash(wanted), view.from().state().revision());
+    }
+
+    private boolean concerns(ServiceKey service, long revision, CatalogView view, Vips vips) {
+        boolean named = app.isEmpty() || service.service().equalsIgnoreCase(app);
+        return switch (kind) {
+            case ALL, DELTA, APP -> named;
+            case VIP, SECURE_VIP -> vips.of(service, revision, view).contains(name);
+            case INSTANCE -> named && view.find(new InstanceKey(service, name)).isPresent();
+        };
     }
 
     private boolean wants(Listed listed) {
@@ -75,7 +94,9 @@ record Question(Kind kind, String app, String name) {
                 .map(change -> Listed.Name.of(change.key()).app())
                 .collect(Collectors.toSet());
         all.forEach((name, listed) -> {
-            if (listed.instance().modifiedAtMillis() >= sinceMillis || delta.containsKey(name) || reweighted.contains(name.app())) {
+            if (listed.instance().modifiedAtMillis() >= sinceMillis
+                    || delta.containsKey(name)
+                    || reweighted.contains(name.app())) {
                 delta.put(name, listed);
             }
         });
@@ -86,7 +107,8 @@ record Question(Kind kind, String app, String name) {
         Map<EurekaStatus, Integer> counts = new EnumMap<>(EurekaStatus.class);
         instances.forEach(listed -> counts.merge(listed.status(), 1, Integer::sum));
         StringBuilder hash = new StringBuilder();
-        counts.forEach((status, count) -> hash.append(status).append('_').append(count).append('_'));
+        counts.forEach(
+                (status, count) -> hash.append(status).append('_').append(count).append('_'));
         return hash.toString();
     }
 }

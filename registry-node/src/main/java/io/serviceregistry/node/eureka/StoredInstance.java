@@ -38,8 +38,12 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
     private static final int MAX_ATTEMPTS = 8;
 
     private static final Set<Rejection> OVERTAKEN = Set.of(
-            Rejection.INSTANCE_EXISTS, Rejection.INSTANCE_NOT_FOUND, Rejection.LEASE_REPLACED, Rejection.LEASE_UNKNOWN,
-            Rejection.REVISION_MISMATCH, Rejection.OVERRIDE_NOT_FOUND);
+            Rejection.INSTANCE_EXISTS,
+            Rejection.INSTANCE_NOT_FOUND,
+            Rejection.LEASE_REPLACED,
+            Rejection.LEASE_UNKNOWN,
+            Rejection.REVISION_MISMATCH,
+            Rejection.OVERRIDE_NOT_FOUND);
 
     /** Writes what is to be written, if anything, and says what the caller is answered. */
     interface Decision {
@@ -59,7 +63,8 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
         return useCases.discovery()
                 .findForOwner(caller, key, ReadOptions.LINEARIZABLE)
                 .thenCompose(decision::on)
-                .exceptionallyCompose(failure -> attempts > 1 && isOvertaken(failure) ? decide(decision, attempts - 1) : failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        attempts > 1 && isOvertaken(failure) ? decide(decision, attempts - 1) : failedFuture(failure));
     }
 
     /** The usual heartbeat waits for no reader: this node's view names the lease, and the log says whether it still holds. */
@@ -68,15 +73,19 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
                 .findForOwner(caller, key, LOCAL)
                 .thenCompose(found -> found.map(InstanceView::instance)
                         .filter(isUsual)
-                        .map(there -> renew(there).exceptionallyCompose(failure -> isOvertaken(failure) ? decide(otherwise) : failedFuture(failure)))
+                        .map(there -> renew(there)
+                                .exceptionallyCompose(
+                                        failure -> isOvertaken(failure) ? decide(otherwise) : failedFuture(failure)))
                         .orElseGet(() -> decide(otherwise)));
     }
 
     CompletableFuture<HttpStatus> register(@Nullable Instance there, EurekaInstance next) {
         InstanceDraft draft = EurekaMapper.draft(there == null ? key : there.key(), next);
-        return ok(there == null
-                ? useCases.registrations().register(caller, null, draft, Condition.IF_ABSENT, 0)
-                : useCases.registrations().register(caller, null, draft, Condition.PREVIOUS_LEASE, there.leaseId()));
+        return ok(
+                there == null
+                        ? useCases.registrations().register(caller, null, draft, Condition.IF_ABSENT, 0)
+                        : useCases.registrations()
+                                .register(caller, null, draft, Condition.PREVIOUS_LEASE, there.leaseId()));
     }
 
     CompletableFuture<HttpStatus> save(Instance there, EurekaInstance next) {
@@ -96,18 +105,28 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
     CompletableFuture<HttpStatus> addMetadata(Instance there, Map<String, String> entries) {
         Map<String, String> metadata = new TreeMap<>(there.spec().metadata());
         metadata.putAll(entries);
-        return update(new InstanceUpdate(there.key(), there.leaseId(), there.modifiedRevision(), null, metadata, null, null));
+        return update(
+                new InstanceUpdate(there.key(), there.leaseId(), there.modifiedRevision(), null, metadata, null, null));
     }
 
     CompletableFuture<HttpStatus> setOverride(Instance there, EurekaStatus status) {
         return ok(useCases.administration()
-                .setOverride(caller, null, OverrideScope.of(there.key()), status.reported(), "set through Eureka's API", "", 0));
+                .setOverride(
+                        caller,
+                        null,
+                        OverrideScope.of(there.key()),
+                        status.reported(),
+                        "set through Eureka's API",
+                        "",
+                        0));
     }
 
     /** An operator's, if it is on this instance alone. */
     CompletableFuture<HttpStatus> clearOverride(InstanceView view) {
         StatusOverride override = view.override();
-        return override != null && override.scope().equals(OverrideScope.of(view.instance().key()))
+        return override != null
+                        && override.scope()
+                                .equals(OverrideScope.of(view.instance().key()))
                 ? ok(useCases.administration().clearOverride(caller, null, override.scope()))
                 : completedFuture(HttpStatus.OK);
     }
@@ -129,7 +148,14 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
         }
         Long weight = kept.weight() == next.weight() ? null : Long.valueOf(draft.weight());
         return Optional.of(new InstanceUpdate(
-                there.key(), there.leaseId(), there.modifiedRevision(), draft.status(), draft.metadata(), null, weight, draft.origin()));
+                there.key(),
+                there.leaseId(),
+                there.modifiedRevision(),
+                draft.status(),
+                draft.metadata(),
+                null,
+                weight,
+                draft.origin()));
     }
 
     private CompletableFuture<HttpStatus> update(InstanceUpdate update) {
@@ -137,11 +163,14 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
     }
 
     private CompletableFuture<HttpStatus> renew(Instance there) {
-        return ok(useCases.registrations().renew(caller, new long[] {there.leaseId()}).thenAccept(renewed -> {
-            if (!renewed.exceptions().unknown().isEmpty() || !renewed.exceptions().replaced().isEmpty()) {
-                throw new RejectedException(renewed.position(), Rejection.LEASE_UNKNOWN, 0);
-            }
-        }));
+        return ok(useCases.registrations()
+                .renew(caller, new long[] {there.leaseId()})
+                .thenAccept(renewed -> {
+                    if (!renewed.exceptions().unknown().isEmpty()
+                            || !renewed.exceptions().replaced().isEmpty()) {
+                        throw new RejectedException(renewed.position(), Rejection.LEASE_UNKNOWN, 0);
+                    }
+                }));
     }
 
     private static CompletableFuture<HttpStatus> ok(CompletableFuture<?> write) {

@@ -28,11 +28,13 @@ final class XmlNames {
     }
 
     static String unescape(String name) {
-        return ESCAPE.matcher(name).replaceAll(found -> Matcher.quoteReplacement(switch (found.group()) {
-            case "__" -> "_";
-            case "_-" -> "$";
-            default -> String.valueOf((char) HexFormat.fromHexDigits(found.group(1)));
-        }));
+        return ESCAPE.matcher(name)
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        switch (found.group()) {
+                            case "__" -> "_";
+                            case "_-" -> "$";
+                            default -> String.valueOf((char) HexFormat.fromHexDigits(found.group(1)));
+                        }));
     }
 
     /** A colon stays where it looks like that of a prefix. */

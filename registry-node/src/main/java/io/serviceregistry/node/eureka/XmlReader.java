@@ -37,7 +37,8 @@ final class XmlReader {
             }
             return root;
         } catch (XMLStreamException e) {
-            throw InvalidFieldException.noting("body", String.valueOf(e.getMessage()).replace('\n', ' '), RULE);
+            throw InvalidFieldException.noting(
+                    "body", String.valueOf(e.getMessage()).replace('\n', ' '), RULE);
         }
     }
 

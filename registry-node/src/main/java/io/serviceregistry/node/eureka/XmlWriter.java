@@ -50,7 +50,8 @@ final class XmlWriter {
                 case '>' -> xml.append("&gt;");
                 case '&' -> xml.append("&amp;");
                 case '"' -> xml.append("&quot;");
-                case '\t', '\n', '\r' -> xml.append("&#").append((int) character).append(';');
+                case '\t', '\n', '\r' ->
+                    xml.append("&#").append((int) character).append(';');
                 default -> xml.append(character < ' ' || character > '\uFFFD' ? '\uFFFD' : character);
             }
         }

@@ -7,6 +7,7 @@ import io.serviceregistry.node.watch.ChangeHistory;
 import io.serviceregistry.node.watch.ChangeHistory.Past;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -39,7 +40,14 @@ public final class NamespaceView {
     }
 
     public Audience audience() {
-        return new Audience(from.view().image().access().revision(), from.rights().shownIn(namespace));
+        return new Audience(
+                from.view().image().access().revision(), from.rights().shownIn(namespace));
+    }
+
+    /** Tells of each service, with the revision of its last change. */
+    public void forEachService(ObjLongConsumer<ServiceKey> each) {
+        from.services(namespace, "", Integer.MAX_VALUE)
+                .forEach(service -> each.accept(service.key(), service.modifiedRevision()));
     }
 
     /** The instances of the services whose names are wanted, in whatever status. */
@@ -57,7 +65,8 @@ public final class NamespaceView {
         List<Change> changes = new ArrayList<>();
         while (true) {
             page.changes().stream()
-                    .filter(past -> past.timeMillis() >= sinceMillis && shows(past.change().key().service()))
+                    .filter(past -> past.timeMillis() >= sinceMillis
+                            && shows(past.change().key().service()))
                     .forEach(past -> changes.add(past.change()));
             Past last = page.mayHaveMore() ? page.changes().get(CHANGES_AT_A_TIME - 1) : null;
             if (last == null || last.timeMillis() < sinceMillis) {

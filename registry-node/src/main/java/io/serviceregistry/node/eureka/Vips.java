@@ -1,0 +1,50 @@
+package io.serviceregistry.node.eureka;
+
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The VIPs of each service, secure or not, so that a question for one looks into few services. Thread-safe. */
+final class Vips {
+    private static final int BYTES_OF_A_NAME = 128;
+
+    private record OfService(long revision, Set<String> vips) {}
+
+    private final Kept<ServiceKey, OfService> kept;
+
+    Vips(long maxBytes) {
+        this.kept = new Kept<>(maxBytes);
+    }
+
+    /** Those in one field of an instance, which has commas between them. */
+    static Stream<String> in(EurekaInstance instance, String field) {
+        return Stream.of(instance.json().path(field).asText().split(",")).map(String::strip);
+    }
+
+    /** {@code revision} is that of the service's last change in the view. */
+    Set<String> of(ServiceKey service, long revision, CatalogView view) {
+        return kept.find(service)
+                .filter(known -> known.revision() == revision)
+                .map(OfService::vips)
+                .orElseGet(() -> {
+                    Set<String> vips = new HashSet<>(Set.of(service.service()));
+                    view.instancesOf(service).stream()
+                            .map(InstanceView::instance)
+                            .filter(EurekaMapper::isOfEureka)
+                            .map(EurekaMapper::instance)
+                            .flatMap(instance ->
+                                    Stream.concat(in(instance, "vipAddress"), in(instance, "secureVipAddress")))
+                            .forEach(vips::add);
+                    kept.put(
+                            service,
+                            new OfService(revision, vips),
+                            vips.stream()
+                                    .mapToLong(vip -> BYTES_OF_A_NAME + 2L * vip.length())
+                                    .sum());
+                    return vips;
+                });
+    }
+}
