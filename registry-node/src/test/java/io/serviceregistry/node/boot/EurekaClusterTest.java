@@ -1,0 +1,76 @@
+package io.serviceregistry.node.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.serviceregistry.node.eureka.EurekaClient;
+import io.serviceregistry.node.eureka.PlayedEureka;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes with the Eureka door on ports of their own, beside a Eureka server. */
+class EurekaClusterTest {
+    private static final String LASTING = "'leaseInfo': {'durationInSecs': 3600}";
+
+    private final List<Integer> ports = FreePorts.find(3);
+
+    @Test
+    void clientsAndAPeerAreServedThroughTheLossOfTheLeader(@TempDir Path directory) throws Exception {
+        try (PlayedEureka eureka = new PlayedEureka()) {
+            eureka.has("STOCK/there", "");
+            try (NodesInOneJvm nodes = new NodesInOneJvm(
+                    3,
+                    directory,
+                    id -> "eureka: {enabled: true, namespace: shop, port: %s, peers: '%s'}"
+                            .formatted(port(id), eureka.url()))) {
+                soon(() -> at("n1").register("ORDERS/a", LASTING));
+                for (String id : nodes.ids()) {
+                    assertThat(at(id).status("PUT", "/apps/ORDERS/a")).isIn(200, 503);
+                    soon(() -> assertThat(at(id).get("/apps").all("instanceId")).containsExactly("a", "there"));
+                }
+                soon(() -> assertThat(eureka.instances).containsOnlyKeys("a", "there"));
+                soon(() -> new NodesHttp(nodes).ok("GET", "n2", "/v1/namespaces/shop/services/orders/instances/a", ""));
+                assertThat(new EurekaClient(nodes.http("n1")).status("GET", "/eureka/apps"))
+                        .isEqualTo(404);
+                assertThat(at("n1").with("origin", "http://other.example").status("DELETE", "/apps/ORDERS/a"))
+                        .isEqualTo(403);
+
+                eureka.away = true;
+                soon(() ->
+                        assertThat(at("n2").status("DELETE", "/apps/ORDERS/a")).isEqualTo(404));
+                AtomicReference<String> leader = new AtomicReference<>("");
+                soon(() -> assertThat(leader.updateAndGet(
+                                former -> nodes.status("n1").getHeader().getLeaderId()))
+                        .isNotEmpty());
+                String lost = String.valueOf(leader.get());
+                nodes.stop(lost);
+                eureka.away = false;
+
+                soon(() -> at(nodes.others(lost).get(0)).register("ORDERS/b", LASTING));
+                soon(() -> assertThat(eureka.instances).containsOnlyKeys("b", "there"));
+                for (String id : nodes.others(lost)) {
+                    soon(() -> assertThat(at(id).get("/apps/delta").hash()).isEqualTo("UP_2_"));
+                    soon(() -> assertThat(at(id).get("/apps/delta").all("actionType"))
+                            .contains("DELETED"));
+                }
+            }
+        }
+    }
+
+    private int port(String id) {
+        return ports.get(Integer.parseInt(id.substring(1)) - 1);
+    }
+
+    private EurekaClient at(String id) {
+        return new EurekaClient("http://127.0.0.1:" + port(id) + "/eureka");
+    }
+
+    private static void soon(ThrowingRunnable assertion) {
+        await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(90)).untilAsserted(assertion);
+    }
+}

@@ -1,0 +1,73 @@
+package io.serviceregistry.node.eureka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.RequestHeaders;
+import io.serviceregistry.node.service.InvalidFieldException;
+import io.serviceregistry.node.testkit.Fuzz;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Bodies as they come, and that no registration can spoil a list for its readers. */
+class EurekaBodiesFuzzTest {
+    private static final int MAX_BYTES = 1 << 20;
+    private static final EurekaInstance GOOD = InstanceReader.read(EurekaClient.instance(
+            "ORDERS/a",
+            "'metadata': {'a:b:c': '<ä>\\r\\n', ':': '', '@x': ' 1', '$': '2', '名_.0041': '😀', 'metadata': ']]>'}"));
+    private static final List<String> BODIES =
+            List.of(GOOD.json().toString(), "<?xml version=\"1.0\"?>" + XmlWriter.instance(GOOD.json()));
+
+    @Test
+    void bothFormsAreReadInEveryEncoding() {
+        for (String body : BODIES) {
+            assertThat(read(("\uFEFF\r\n" + body).getBytes(UTF_8))).isEqualTo(GOOD);
+            assertThat(read(body.getBytes(StandardCharsets.UTF_16))).isEqualTo(GOOD);
+            assertThat(read(gzip(body))).isEqualTo(GOOD);
+        }
+    }
+
+    @Test
+    void entitiesDepthAndSizeAreRefused(@TempDir Path directory) throws IOException {
+        URI file = Files.writeString(directory.resolve("entity"), "h1").toUri();
+        String entity = "<!DOCTYPE instance [<!ENTITY e SYSTEM \"" + file + "\">]>"
+                + XmlWriter.instance(GOOD.json()).replace("h1", "&e;");
+        assertThatThrownBy(() -> read(entity.getBytes(UTF_8))).hasMessageStartingWith("body: a DOCTYPE");
+        assertThatThrownBy(() -> read("<a>".repeat(50_000).getBytes(UTF_8))).hasMessageContaining("too deep");
+        assertThatThrownBy(() -> read(gzip(" ".repeat(MAX_BYTES + 1)))).hasMessageContaining("at most " + MAX_BYTES);
+    }
+
+    @Test
+    void whateverIsTakenCanBeListedAsXml() {
+        for (String body : BODIES) {
+            Fuzz.bytes(EurekaBodiesFuzzTest.class, body.getBytes(UTF_8), InvalidFieldException.class, bytes -> {
+                EurekaInstance taken = read(bytes);
+                assertThat(EurekaMapper.draft(EurekaMapper.key("default", taken.app(), taken.id()), taken)
+                                .weight())
+                        .isPositive();
+                assertThatCode(() -> XmlReader.read(XmlWriter.instance(taken.json())))
+                        .doesNotThrowAnyException();
+            });
+        }
+    }
+
+    private static EurekaInstance read(byte[] body) {
+        return InstanceReader.read(Bodies.read(
+                AggregatedHttpRequest.of(RequestHeaders.of(HttpMethod.POST, "/"), HttpData.wrap(body)), MAX_BYTES));
+    }
+
+    private static byte[] gzip(String text) {
+        return Deflated.gzip(List.of(new Deflated(text)));
+    }
+}

@@ -1,0 +1,212 @@
+package io.serviceregistry.node.eureka;
+
+import static io.serviceregistry.node.eureka.TestedEureka.spec;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.eureka.EurekaClient.Answer;
+import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.Gates;
+import io.serviceregistry.node.testkit.Seeds;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** What readers of the Eureka door get. */
+class FetchesTest {
+    @AutoClose
+    private final TestedEureka door = new TestedEureka();
+
+    private final EurekaClient client = door.client;
+
+    @Test
+    void everyBasePathServesWithAnySlashes() {
+        client.register("ORDERS/a", "");
+        for (String path : List.of(
+                "/eureka//apps/",
+                "/eureka/v2/apps?regions=us",
+                "/v2/apps/delta/",
+                "/eureka//apps/orders/",
+                "/v2//apps//ORDERS/a",
+                "/eureka/instances/a")) {
+            assertThat(new EurekaClient(door.origin()).get(path).all("instanceId"))
+                    .as(path)
+                    .containsExactly("a");
+        }
+        assertThat(client.get("/apps").headers()).containsKeys("content-encoding", "x-registry-age-millis");
+        assertThat(client.with("accept-encoding", "br, gzip;q=0").get("/apps").headers())
+                .doesNotContainKey("content-encoding");
+        assertThat(client.with("accept", "*/*").get("/instances/a").body()).startsWith("<instance>");
+    }
+
+    @Test
+    void aNodeThatHasNotCaughtUpGivesNoEmptyList() {
+        door.node.readiness.notReady(Optional.of("starting"));
+        assertThat(client.get("/apps").status()).isEqualTo(503);
+    }
+
+    @Test
+    void vipsAreFoundInListsWithTheirOwnHash() {
+        client.register("ORDERS/a", "'vipAddress': 'orders, shop', 'secureVipAddress': 'safe'");
+        client.register("ORDERS/b", "'vipAddress': 'shopping'");
+        door.register(spec("shop/c"));
+        assertThat(client.get("/vips/shop").all("instanceId")).containsExactly("a", "c");
+        assertThat(client.get("/svips/safe").hash()).isEqualTo("UP_1_");
+        client.register("ORDERS/b", "'vipAddress': 'new'");
+        assertThat(client.get("/vips/new").all("instanceId")).containsExactly("b");
+        assertThat(client.get("/vips/SHOP").body()).contains("\"application\":[]");
+    }
+
+    @Test
+    void instancesOfOtherDoorsCanBeDialled() {
+        door.register(spec("billing/a")
+                .endpoints(List.of(new Endpoint("", "https://b_1")))
+                .zone("z")
+                .tags(List.of("x", "y"))
+                .weight(50));
+        door.register(spec("Billing/b").status(Status.DRAINING));
+        door.register(spec("billing/nowhere").endpoints(List.of()));
+        door.register(InstanceSpec.builder(InstanceKey.of("other", "billing", "c"))
+                .endpoints(door.stored("billing/a").endpoints()));
+        Answer answer = client.get("/apps");
+        assertThat(answer.hash()).isEqualTo("OUT_OF_SERVICE_1_UP_1_");
+        assertThat(answer.json().at("/applications/application")).hasSize(1);
+        assertThat(answer.all("hostName")).containsExactly("b_1", "10.0.0.8");
+        assertThat(answer.all("weight")).containsExactly("50", "100");
+        assertThat(answer.body())
+                .contains("\"securePort\":{\"$\":443,\"@enabled\":\"true\"}", "\"tags\":\"x,y\"", "\"zone\":\"z\"");
+    }
+
+    @Test
+    void aClientThatFollowsDeltasHasTheFullListAndItsHash() {
+        Map<String, JsonNode> known = new HashMap<>();
+        Seeds.check(FetchesTest.class, 2, seed -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            for (int round = 0; round < 8; round++) {
+                for (int i = 0; i < 40; i++) {
+                    String path = List.of("a", "A", "b", "c", "_d").get(random.nextInt(5)) + '/' + random.nextInt(50);
+                    door.apply(
+                            switch (random.nextInt(5)) {
+                                case 0 -> Fixtures.deregister(path, 0);
+                                case 1 -> Fixtures.updateStatus(path, 0, Status.values()[random.nextInt(5)]);
+                                default ->
+                                    Fixtures.register(spec(path)
+                                            .weight(random.nextInt(80) == 0 ? 7 : 100)
+                                            .build());
+                            });
+                }
+                Answer delta = client.get("/apps/delta");
+                known.putAll(byName(delta));
+                known.values()
+                        .removeIf(
+                                instance -> instance.path("actionType").asText().equals("DELETED"));
+                Map<String, Integer> counts = new TreeMap<>();
+                known.values()
+                        .forEach(
+                                instance -> counts.merge(instance.path("status").asText(), 1, Integer::sum));
+
+                assertThat(known).isEqualTo(byName(client.get("/apps")));
+                assertThat(delta.hash())
+                        .isEqualTo(counts.toString().substring(1).replaceAll("\\W+", "_"));
+                door.advance(Question.DELTA_MILLIS + 1);
+            }
+        });
+    }
+
+    @Test
+    void aChangeStaysInTheDeltaForThreeMinutesAlsoWithoutAHistory() {
+        client.register("ORDERS/a", "");
+        door.advance(180_000);
+        assertThat(client.get("/apps/delta").all("instanceId")).containsExactly("a");
+        door.advance(10_000);
+        assertThat(client.get("/apps/delta").all("instanceId")).isEmpty();
+        assertThat(client.get("/apps/delta").hash()).isEqualTo("UP_1_");
+    }
+
+    @Test
+    void keptAnswersShowEachCallerWhatHeMaySee() {
+        List.of("ORDERS/a", "BILLING/b", "BILLING/gone").forEach(path -> client.register(path, "'vipAddress': 'v'"));
+        client.status("DELETE", "/apps/BILLING/gone");
+        door.apply(Gates.grant("all", Gates.rule(Verb.DISCOVER, "*")));
+        door.apply(Gates.grant("some", Gates.rule(Verb.DISCOVER, "ord*")));
+        door.apply(new SetClosed(true));
+        EurekaClient some = client.showing(Gates.token("some"));
+        for (String path : List.of("/apps", "/apps/delta", "/vips/v", "/apps/BILLING", "/instances/b")) {
+            assertThat(client.showing(Gates.token("all")).get(path).body()).contains("BILLING");
+            assertThat(some.get(path).body()).doesNotContain("BILLING");
+            assertThat(client.get(path).status()).isEqualTo(401);
+        }
+        assertThat(some.get("/apps/delta").hash()).isEqualTo("UP_1_");
+    }
+
+    @Test
+    void readersThatWaitTogetherShareTheNewestAnswer() {
+        Queue<Runnable> thread = new ArrayDeque<>();
+        Fetches fetches = new Fetches(thread::add, 1 << 20);
+        var first = fetch(fetches, "orders");
+        door.register(spec("orders/a"));
+        var second = fetch(fetches, "orders");
+        thread.remove().run();
+        assertThat(second.join().contentUtf8()).contains("ORDERS");
+        assertThat(fetch(fetches, "orders").getNow(null)).isSameAs(first.join()).isSameAs(second.join());
+        assertThat(thread).isEmpty();
+    }
+
+    @Test
+    void sizeAndNumberOfAnswersAreBounded() {
+        Queue<Runnable> thread = new ArrayDeque<>();
+        Fetches fetches = new Fetches(thread::add, 100);
+        door.register(spec("orders/a"));
+        var large = fetch(fetches, "orders");
+        for (int i = 1; i < Fetches.MAX_WAITING; i++) {
+            assertThat(fetch(fetches, "app" + i)).isNotDone();
+        }
+        assertThat(fetch(fetches, "more").join().status().code()).isEqualTo(503);
+        thread.remove().run();
+        assertThat(large.join().contentUtf8()).contains("more than 100 bytes");
+    }
+
+    @Test
+    void aChangeEncodesOneRunAgain() {
+        IntStream.range(0, 600).forEach(i -> door.register(spec("orders/" + i)));
+        ListEncoder encoder = new ListEncoder(1 << 20);
+        Question all = new Question(Question.Kind.ALL, "", "");
+        List<Deflated> before = encoder.encode(all.kind(), all.find(door.local.view(), new Vips(0)), Format.JSON);
+        door.apply(Fixtures.updateStatus("orders/300", 0, Status.DOWN));
+        assertThat(encoder.encode(all.kind(), all.find(door.local.view(), new Vips(0)), Format.JSON))
+                .hasSizeGreaterThan(4)
+                .filteredOn(part -> !before.contains(part))
+                .as("beginning, run and end")
+                .hasSize(3);
+    }
+
+    private CompletableFuture<AggregatedHttpResponse> fetch(Fetches fetches, String app) {
+        return fetches.answer(new Question(Question.Kind.APP, app, ""), Format.JSON, false, door.local.view());
+    }
+
+    private static Map<String, JsonNode> byName(Answer answer) {
+        return answer.json().findParents("instanceId").stream()
+                .collect(Collectors.toMap(
+                        each -> each.path("app").asText()
+                                + '/'
+                                + each.path("instanceId").asText(),
+                        each -> each));
+    }
+}

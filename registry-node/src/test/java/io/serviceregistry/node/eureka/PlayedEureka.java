@@ -1,0 +1,113 @@
+package io.serviceregistry.node.eureka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.UnaryOperator;
+
+/** A Eureka server as its peers meet it, behind a password. Instances are kept by their ids. */
+public final class PlayedEureka implements AutoCloseable {
+    public final Map<String, JsonNode> instances = new ConcurrentHashMap<>();
+    public volatile boolean away;
+
+    /** A batch with this text in it is answered 400. */
+    volatile String unreadable = "\0";
+
+    /** A batch with this text in it takes effect, and is answered 504. */
+    volatile String slow = "\0";
+
+    private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+    private final HttpServer server;
+
+    public PlayedEureka() {
+        try {
+            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        server.createContext(
+                "/eureka/apps/",
+                exchange -> answer(
+                        exchange,
+                        body -> "{\"applications\": {\"application\": [{\"instance\": " + instances.values() + "}]}}"));
+        server.createContext("/eureka/peerreplication/batch/", exchange -> answer(exchange, this::batch));
+        server.start();
+    }
+
+    public String url() {
+        return "http://ana:p%40ss@localhost:" + server.getAddress().getPort() + "/eureka/";
+    }
+
+    /** Has an instance whose client keeps it alive. */
+    public void has(String path, String fields) {
+        ObjectNode instance = EurekaClient.instance(path, fields);
+        instance.putObject("leaseInfo").put("durationInSecs", 3_600).put("lastRenewalTimestamp", Long.MAX_VALUE / 2);
+        instances.put(instance.path("instanceId").asText(), instance);
+    }
+
+    /** Those since this was asked last, as action and id. */
+    List<String> calls() {
+        List<String> since = new ArrayList<>();
+        calls.drainTo(since);
+        return since;
+    }
+
+    private void answer(HttpExchange exchange, UnaryOperator<String> answer) throws IOException {
+        try (exchange) {
+            String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            boolean served = !away
+                    && !body.contains(unreadable)
+                    && "Basic YW5hOnBAc3M=".equals(exchange.getRequestHeaders().getFirst("authorization"))
+                    && "true".equals(exchange.getRequestHeaders().getFirst("x-netflix-discovery-replication"));
+            byte[] bytes = (served ? answer.apply(body) : "<html>").getBytes(UTF_8);
+            int status = body.contains(unreadable) ? 400 : body.contains(slow) ? 504 : served ? 200 : 503;
+            exchange.sendResponseHeaders(status, bytes.length);
+            exchange.getResponseBody().write(bytes);
+        }
+    }
+
+    private String batch(String body) {
+        List<String> answers = new ArrayList<>();
+        EurekaClient.parse(body)
+                .path("replicationList")
+                .forEach(call -> answers.add("{\"statusCode\":" + take(call) + '}'));
+        return "{\"responseList\":" + answers + '}';
+    }
+
+    private int take(JsonNode call) {
+        String id = call.path("id").asText();
+        String action = call.path("action").asText();
+        calls.add(action + ' ' + id);
+        JsonNode there = instances.get(id);
+        long newer = there == null
+                ? 1
+                : call.path("lastDirtyTimestamp").asLong()
+                        - there.path("lastDirtyTimestamp").asLong();
+        if (action.equals("Register") && newer >= 0) {
+            instances.put(id, call.path("instanceInfo"));
+        } else if (action.equals("Cancel")) {
+            instances.remove(id);
+        } else if (action.equals("Heartbeat") && newer != 0) {
+            return newer > 0 ? 404 : 409;
+        }
+        return 200;
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}
