@@ -29,7 +29,8 @@ final class PeerLink {
     /** More are dropped: the leader's next heartbeat finds out what the server lacks. */
     private static final int MAX_ERRANDS = 10_000;
 
-    private static final Duration COPY_AGAIN_AFTER = Duration.ofSeconds(5);
+    /** A first copy that fails waits as long again as the term has lasted, up to this. */
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
     private final EurekaPeer peer;
     private final LocalSide local;
@@ -38,6 +39,7 @@ final class PeerLink {
     private @Nullable Outbox outbox;
     private long term;
     private boolean copied;
+    private long termAtNanos;
     private long copyAtNanos;
 
     PeerLink(EurekaPeer peer, LocalSide local) {
@@ -56,7 +58,8 @@ final class PeerLink {
             term = leading;
             outbox = null;
             copied = false;
-            copyAtNanos = local.clock().monotonicNanos();
+            termAtNanos = local.clock().monotonicNanos();
+            copyAtNanos = termAtNanos;
         }
         if (!errands.isEmpty()) {
             attempt("Forwarding to", this::runErrands);
@@ -66,7 +69,8 @@ final class PeerLink {
         }
         if (term != 0 && !copied && local.clock().monotonicNanos() - copyAtNanos >= 0) {
             attempt("The first copy from", this::copy);
-            copyAtNanos = local.clock().monotonicNanos() + COPY_AGAIN_AFTER.toNanos();
+            long nowNanos = local.clock().monotonicNanos();
+            copyAtNanos = nowNanos + Math.min(nowNanos - termAtNanos, LONGEST_PAUSE.toNanos());
         }
     }
 
