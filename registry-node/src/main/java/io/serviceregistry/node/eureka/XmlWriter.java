@@ -5,6 +5,9 @@ import java.util.Map;
 
 /** Eureka's JSON as its XML: outside of metadata, {@code @name} is an attribute and {@code $} the text. */
 final class XmlWriter {
+    /** The JDK's parser refuses a document with a longer name, so such a key is left out. */
+    private static final int MAX_NAME = 1_000;
+
     private final StringBuilder xml = new StringBuilder();
 
     private XmlWriter() {}
@@ -16,6 +19,9 @@ final class XmlWriter {
     }
 
     private void element(String name, JsonNode value) {
+        if (name.length() > MAX_NAME) {
+            return;
+        }
         boolean isMetadata = name.equals("metadata");
         xml.append('<').append(name);
         for (Map.Entry<String, JsonNode> field : value.properties()) {

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,14 @@ class EurekaBodiesFuzzTest {
         assertThatThrownBy(() -> read(entity.getBytes(UTF_8))).hasMessageStartingWith("body: a DOCTYPE");
         assertThatThrownBy(() -> read("<a>".repeat(50_000).getBytes(UTF_8))).hasMessageContaining("too deep");
         assertThatThrownBy(() -> read(gzip(" ".repeat(MAX_BYTES + 1)))).hasMessageContaining("at most " + MAX_BYTES);
+    }
+
+    @Test
+    void aKeyThatIsTooLongForXmlIsLeftOutThere() {
+        EurekaInstance longest = GOOD.adding(Map.of("k".repeat(1_000), "v"));
+        String xml =
+                XmlWriter.instance(longest.adding(Map.of("名".repeat(167), "v")).json());
+        assertThat(read(xml.getBytes(UTF_8))).isEqualTo(longest);
     }
 
     @Test
