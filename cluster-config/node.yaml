@@ -207,13 +207,22 @@ consul:
   # In answers, and in names of DNS.
   datacenter: dc1
 
-# DNS over UDP and TCP. Its callers are anonymous.
+# DNS over UDP and TCP, in plaintext whatever tls.mode says. Its callers are anonymous. Keep the port off the internet: answers are
+# larger than questions. A node that binds 0.0.0.0 sends UDP from the address of its route to the client; clients must ask that one.
 dns:
   enabled: false
   port: 8600                    # 1..65535
   namespace: default
-  # Names are SERVICE.service.DOMAIN.
+  # Names are SERVICE.service.DOMAIN. Up to 8, with commas between them.
   domain: consul
+  # How long resolvers may keep an answer, also NXDOMAIN; in whole seconds.
+  ttl: 0s                       # 0s..1h
+  # The largest datagram, if the client takes it. 1232 bytes are never fragmented, and hold 19 SRV records; TCP holds about 850.
+  max-udp-bytes: 1232           # 512..16384
+  # Leaves out instances with a warning check.
+  only-passing: false
+  # Multiplies the weights of SRV. HAProxy divides them by 256, so set 256 for it.
+  weight-scale: 1               # 1..256
 
 # How long each step of stopping may take, one after the other.
 stop:

@@ -109,6 +109,10 @@ final class ConfigKeys {
         keys.put("dns.port", "8600");
         keys.put("dns.namespace", "default");
         keys.put(DnsConfig.DOMAIN, "consul");
+        keys.put(DnsConfig.TTL, "0s");
+        keys.put(DnsConfig.MAX_UDP_BYTES, "1232");
+        keys.put(DnsConfig.ONLY_PASSING, "false");
+        keys.put(DnsConfig.WEIGHT_SCALE, "1");
         keys.put("stop.drain", "5s");
         keys.put("stop.leadership", "3s");
         keys.put("stop.close", "10s");

@@ -1,30 +1,67 @@
 package io.serviceregistry.node.config;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The section {@code dns}.
  *
- * @param domain in small letters, without a dot at either end
+ * @param domains in small letters, without a dot at either end
+ * @param datacenter that of the section {@code consul}
  */
-public record DnsConfig(DoorConfig door, String domain) {
+public record DnsConfig(
+        DoorConfig door,
+        List<String> domains,
+        String datacenter,
+        Duration ttl,
+        int maxUdpBytes,
+        boolean onlyPassing,
+        int weightScale) {
     static final String DOMAIN = "dns.domain";
+    static final String TTL = "dns.ttl";
+    static final String MAX_UDP_BYTES = "dns.max-udp-bytes";
+    static final String ONLY_PASSING = "dns.only-passing";
+    static final String WEIGHT_SCALE = "dns.weight-scale";
     static final String LABEL = "[a-z0-9_-]{1,63}";
 
     /** Leaves half of the 253 characters of a name to what stands before it. */
     private static final int MAX_DOMAIN = 128;
 
+    /** Each question is compared with all. */
+    private static final int MAX_DOMAINS = 8;
+
     public DnsConfig {
+        domains = List.copyOf(domains);
         Range.check(door.portKey(), door.port(), 1, DoorConfig.MAX_PORT);
-        if (domain.length() > MAX_DOMAIN || !domain.matches(LABEL + "(\\." + LABEL + ")*")) {
-            throw new ConfigException(
-                    DOMAIN, domain, "a domain of at most " + MAX_DOMAIN + " characters, such as registry.internal");
+        if (domains.isEmpty() || domains.size() > MAX_DOMAINS) {
+            throw new ConfigException(DOMAIN, domains.size(), "1 to " + MAX_DOMAINS + " domains");
         }
+        for (String domain : domains) {
+            if (domain.length() > MAX_DOMAIN || !domain.matches(LABEL + "(\\." + LABEL + ")*")) {
+                throw new ConfigException(
+                        DOMAIN, domain, "a domain of at most " + MAX_DOMAIN + " characters, such as registry.internal");
+            }
+        }
+        Range.check(TTL, ttl, "0s", "1h");
+        if (ttl.toMillisPart() != 0) {
+            throw new ConfigException(TTL, DurationText.format(ttl), "whole seconds");
+        }
+        Range.check(MAX_UDP_BYTES, maxUdpBytes, 512, 16_384);
+        Range.check(WEIGHT_SCALE, weightScale, 1, 256);
     }
 
     static DnsConfig read(ConfigValues values) {
         return new DnsConfig(
                 DoorConfig.read("dns", values),
-                values.text(DOMAIN).toLowerCase(Locale.ROOT).replaceAll("^\\.|\\.$", ""));
+                Stream.of(values.text(DOMAIN).toLowerCase(Locale.ROOT).split(","))
+                        .map(domain -> domain.strip().replaceAll("^\\.|\\.$", ""))
+                        .toList(),
+                ConsulConfig.read(values).datacenter(),
+                values.duration(TTL),
+                values.number(MAX_UDP_BYTES),
+                values.flag(ONLY_PASSING),
+                values.number(WEIGHT_SCALE));
     }
 }
