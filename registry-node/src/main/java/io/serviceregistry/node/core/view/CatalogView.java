@@ -57,6 +57,22 @@ public record CatalogView(StateImage image) {
         return new ServiceView(image, service).instances();
     }
 
+    /** True when the name of a service of that namespace begins so. */
+    public boolean hasServiceBeginning(ServiceKey beginning) {
+        ServiceKey next = image.services().ceilingKey(beginning);
+        return next != null
+                && next.namespace().equals(beginning.namespace())
+                && next.service().startsWith(beginning.service());
+    }
+
+    /** Of all instances of a namespace, in their order. */
+    public List<InstanceKey> instanceKeys(String namespace) {
+        return services(namespace, "", Integer.MAX_VALUE).stream()
+                .flatMap(service -> service.instances().values().stream())
+                .map(instance -> instance.key())
+                .toList();
+    }
+
     /** True while the storm governor holds the service. */
     public boolean holds(ServiceKey service) {
         return image.holds().containsKey(service);

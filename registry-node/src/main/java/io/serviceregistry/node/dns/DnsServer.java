@@ -1,0 +1,104 @@
+package io.serviceregistry.node.dns;
+
+import io.netty.bootstrap.AbstractBootstrap;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.node.config.DnsConfig;
+import io.serviceregistry.node.door.CallObserver;
+import io.serviceregistry.node.door.Door;
+import io.serviceregistry.node.door.Entrance;
+import io.serviceregistry.node.door.Listener;
+import io.serviceregistry.node.door.PortInUseException;
+import io.serviceregistry.node.service.Discovery;
+import io.serviceregistry.node.time.Clock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The DNS door: one port, by UDP and TCP. It has one thread of its own, so a flood of questions takes one processor at most. */
+public final class DnsServer implements Door {
+    /** For the questions that come during a pause of the collector. Linux grants no more than net.core.rmem_max. */
+    private static final int RECEIVE_BYTES = 4 << 20;
+
+    private final Listener listener;
+    private final Function<ScheduledExecutorService, Responder> responderOn;
+    private @Nullable EventLoopGroup thread;
+
+    /**
+     * Does not listen yet.
+     *
+     * @param ownHost where others find this node
+     * @param background for work that grows with the catalog; may refuse
+     */
+    public DnsServer(
+            Listener listener,
+            DnsConfig config,
+            String ownHost,
+            Discovery discovery,
+            CallObserver calls,
+            Clock clock,
+            Random random,
+            Executor background) {
+        this.listener = listener;
+        this.responderOn = own -> new Responder(
+                config,
+                new Zone(config, ownHost, random),
+                new Lookup(config, discovery, own, background),
+                calls,
+                clock);
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // a node that is embedded in Spring Boot 3 runs on its Netty 4.1
+    public void start() throws PortInUseException, IOException {
+        EventLoopGroup own = new NioEventLoopGroup(1, new DefaultThreadFactory("dns", true));
+        thread = own;
+        Responder responder = responderOn.apply(own);
+        bind(new Bootstrap()
+                .group(own)
+                .channel(NioDatagramChannel.class)
+                .option(ChannelOption.SO_RCVBUF, RECEIVE_BYTES)
+                .handler(new UdpQuestions(responder)));
+        bind(new ServerBootstrap()
+                .group(own)
+                .channel(NioServerSocketChannel.class)
+                .handler(new Entrance(listener.room()))
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel connection) {
+                        TcpQuestions.serve(connection, responder);
+                    }
+                }));
+    }
+
+    private void bind(AbstractBootstrap<?, ?> socket) throws PortInUseException, IOException {
+        listener.listen(() -> {
+            ChannelFuture bound = socket.bind(listener.address()).awaitUninterruptibly();
+            if (!bound.isSuccess()) {
+                throw new IOException(bound.cause());
+            }
+        });
+    }
+
+    @Override
+    public void close(Duration bound) throws InterruptedException {
+        if (thread != null) {
+            thread.shutdownGracefully(0, bound.toMillis(), TimeUnit.MILLISECONDS)
+                    .await(bound.toMillis());
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.serviceregistry.node.dns;
+
+import io.serviceregistry.node.dns.Subject.Kind;
+import java.util.List;
+import java.util.Map;
+
+/** A domain that the door serves, and the grammar of the names within it. */
+final class Domain {
+    private static final Map<String, Kind> WORDS =
+            Map.of("service", Kind.TAG_AND_SERVICE, "node", Kind.NODE, "addr", Kind.ADDRESS);
+
+    private final Name apex;
+    private final String datacenter;
+    private final Name addresses;
+
+    Domain(String apex, String datacenter) {
+        this.apex = Name.of(apex);
+        this.datacenter = datacenter;
+        this.addresses = this.apex.child(datacenter).child("addr");
+    }
+
+    Name apex() {
+        return apex;
+    }
+
+    /** SRV and NS point at names, so an address gets one that spells it. */
+    Name nameOf(Host host) {
+        return host.isAddress() ? addresses.child(host.text()) : Name.of(host.text());
+    }
+
+    /** Of a name within it. */
+    Subject subjectOf(Name name) {
+        List<String> labels = name.labels();
+        int end = labels.size() - apex.labels().size();
+        if (end == 0) {
+            return new Subject(Kind.APEX, "");
+        }
+        if (labels.get(end - 1).equals(datacenter)) {
+            end--;
+        }
+        Kind kind = end == 0 ? Kind.NOTHING : WORDS.getOrDefault(labels.get(end - 1), Kind.NOTHING);
+        String rest = String.join(".", labels.subList(0, kind == Kind.NOTHING ? end : end - 1));
+        if (rest.isEmpty()) {
+            return new Subject(Kind.BRANCH, "");
+        }
+        boolean underscored = rest.startsWith("_") && (kind == Kind.TAG_AND_SERVICE || kind == Kind.NOTHING);
+        return underscored ? underscored(rest) : new Subject(kind, rest);
+    }
+
+    private static Subject underscored(String name) {
+        int between = name.lastIndexOf("._");
+        if (between < 0) {
+            return new Subject(Kind.BRANCH, "");
+        }
+        String tag = name.substring(between + 2);
+        return new Subject(Kind.SERVICE, name.substring(1, between), tag.equals("tcp") ? "" : tag);
+    }
+}

@@ -1,0 +1,173 @@
+package io.serviceregistry.node.dns;
+
+import io.serviceregistry.node.config.DnsConfig;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * An answer being written (RFC 1035, 4.1). A record that does not fit is left out whole, together with its additional record, and the
+ * answer says that it was cut. Records are added in the order of their sections.
+ */
+final class Reply {
+    /** What the length before a message of TCP can say. */
+    static final int MAX_BYTES = 0xFFFF;
+
+    /** An A record behind a pointer. */
+    private static final int LEAST_RECORD_BYTES = 16;
+
+    private static final int OPT_BYTES = 11;
+    private static final int MAX_POINTER = 0x3FFF;
+    private static final int AUTHORITATIVE = 0x0400;
+    private static final int TRUNCATED = 0x0200;
+
+    /** With the bits "recursion desired" and "checking disabled". */
+    private static final int ECHOED = Question.OPCODE | 0x0110;
+
+    private static final short PRIORITY = 1;
+
+    /** Refresh, retry and expiry, which an SOA must have though no secondary reads them. */
+    private static final List<Integer> SOA_SECONDS = List.of(3_600, 600, 86_400);
+
+    /** Where one reply after the other is written; each part has room for the record that is one too many. */
+    record Buffers(ByteBuffer message, ByteBuffer additional) {
+        Buffers() {
+            this(ByteBuffer.allocate(2 * MAX_BYTES), ByteBuffer.allocate(MAX_BYTES));
+        }
+    }
+
+    private final Question question;
+    private final DnsConfig config;
+    private final int room;
+    private final ByteBuffer out;
+    private final ByteBuffer additional;
+    private int answers;
+    private int authorities;
+    private int additionals;
+    private boolean truncated;
+
+    Reply(Question question, boolean datagram, DnsConfig config, Buffers buffers) {
+        this.question = question;
+        this.config = config;
+        int limit = datagram ? Math.min(question.udpBytes(), config.maxUdpBytes()) : MAX_BYTES;
+        this.room = limit - (question.hasEdns() ? OPT_BYTES : 0);
+        this.out = buffers.message().clear().position(Question.HEADER_BYTES).put(question.echo());
+        this.additional = buffers.additional().clear();
+    }
+
+    /** So many records never fit. */
+    int tooMany() {
+        return room / LEAST_RECORD_BYTES + 1;
+    }
+
+    boolean isTruncated() {
+        return truncated;
+    }
+
+    boolean isEmpty() {
+        return answers == 0 && !truncated;
+    }
+
+    void host(Host host) {
+        answers += add(Question.HEADER_BYTES, host.type(), () -> host.writeTo(out));
+    }
+
+    void target(Target target, Domain domain) {
+        answers += add(Question.HEADER_BYTES, RecordType.SRV, () -> {
+            out.putShort(PRIORITY).putShort((short) target.weight()).putShort((short) target.port());
+            nameWithAddress(target.host(), domain);
+        });
+    }
+
+    void nameServer(Host server, Domain domain) {
+        answers += add(Question.HEADER_BYTES, RecordType.NS, () -> nameWithAddress(server, domain));
+    }
+
+    /** As the answer where it was asked for; else as the authority that says how long to remember that there is none (RFC 2308). */
+    void startOfAuthority(Host server, Domain domain, long logIndex) {
+        int apex =
+                Question.HEADER_BYTES + question.name().bytes() - domain.apex().bytes();
+        int added = add(apex, RecordType.SOA, () -> {
+            domain.nameOf(server).writeTo(out);
+            domain.apex().child("hostmaster").writeTo(out);
+            out.putInt((int) logIndex);
+            SOA_SECONDS.forEach(out::putInt);
+            out.putInt(ttlSeconds());
+        });
+        if (apex == Question.HEADER_BYTES && (question.type() == RecordType.SOA || question.type() == RecordType.ANY)) {
+            answers += added;
+        } else {
+            authorities += added;
+        }
+    }
+
+    byte[] finish(ResponseCode code) {
+        out.put(additional.flip());
+        if (question.hasEdns()) {
+            out.put((byte) 0).putShort(RecordType.OPT.number()).putShort((short) config.maxUdpBytes());
+            out.putInt((code.number() >> 4) << 24).putShort((short) 0); // the code's upper bits, version 0, no options
+            additionals++;
+        }
+        int flags = Question.RESPONSE
+                | (question.flags() & ECHOED)
+                | (code.isAuthoritative() ? AUTHORITATIVE : 0)
+                | (truncated ? TRUNCATED : 0)
+                | (code.number() & 0xF);
+        out.flip().putShort(question.id()).putShort((short) flags);
+        out.putShort((short) (question.echo().hasRemaining() ? 1 : 0));
+        out.putShort((short) answers).putShort((short) authorities).putShort((short) additionals);
+        return Arrays.copyOf(out.array(), out.limit());
+    }
+
+    /** The name is never compressed (RFC 2782). Its address follows each time, since HAProxy uses up one for each SRV record. */
+    private void nameWithAddress(Host host, Domain domain) {
+        int offset = out.position();
+        Name name = domain.nameOf(host);
+        name.writeTo(out);
+        if (host.isAddress()) {
+            if (offset <= MAX_POINTER) {
+                pointer(additional, offset);
+            } else {
+                name.writeTo(additional);
+            }
+            body(additional, host.type(), () -> host.writeTo(additional));
+        }
+    }
+
+    /** Of the name at an offset; 1 if it fits, else 0. */
+    private int add(int owner, RecordType type, Runnable data) {
+        if (truncated) {
+            return 0;
+        }
+        int before = out.position();
+        int additionalBefore = additional.position();
+        pointer(out, owner);
+        body(out, type, data);
+        if (out.position() + additional.position() > room) {
+            out.position(before);
+            additional.position(additionalBefore);
+            truncated = true;
+            return 0;
+        }
+        additionals += additional.position() > additionalBefore ? 1 : 0;
+        return 1;
+    }
+
+    private void body(ByteBuffer to, RecordType type, Runnable data) {
+        to.putShort(type.number())
+                .putShort(Question.INTERNET)
+                .putInt(ttlSeconds())
+                .putShort((short) 0);
+        int begin = to.position();
+        data.run();
+        to.putShort(begin - Short.BYTES, (short) (to.position() - begin));
+    }
+
+    private static void pointer(ByteBuffer to, int offset) {
+        to.putShort((short) ((Name.POINTER << 8) | offset));
+    }
+
+    private int ttlSeconds() {
+        return (int) config.ttl().toSeconds();
+    }
+}

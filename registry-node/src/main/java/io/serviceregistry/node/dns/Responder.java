@@ -1,0 +1,124 @@
+package io.serviceregistry.node.dns;
+
+import io.serviceregistry.node.auth.OverBudgetException;
+import io.serviceregistry.node.config.DnsConfig;
+import io.serviceregistry.node.dns.Lookup.Finding;
+import io.serviceregistry.node.door.CallObserver;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.service.DeniedException;
+import io.serviceregistry.node.time.Clock;
+import java.net.InetAddress;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns a message into its answer, and counts it. Confined to the door's thread, where its futures complete as well. */
+final class Responder {
+    private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
+    private static final String INTERNAL = "INTERNAL";
+
+    private final DnsConfig config;
+    private final Zone zone;
+    private final Lookup lookup;
+    private final CallObserver calls;
+    private final Clock clock;
+    private final Reply.Buffers buffers = new Reply.Buffers();
+    private final Map<RecordType, CallObserver.Operation> operations = new EnumMap<>(RecordType.class);
+
+    Responder(DnsConfig config, Zone zone, Lookup lookup, CallObserver calls, Clock clock) {
+        this.config = config;
+        this.zone = zone;
+        this.lookup = lookup;
+        this.calls = calls;
+        this.clock = clock;
+    }
+
+    /** Empty for a message that gets no answer. */
+    Optional<CompletableFuture<byte[]>> answer(byte[] message, InetAddress sender, boolean datagram) {
+        Optional<Question> question = Question.read(message);
+        if (question.isEmpty()) {
+            dropped();
+        }
+        return question.map(asked -> new Exchange(asked, datagram).answer(sender));
+    }
+
+    /** Counts a message that gets no answer. */
+    void dropped() {
+        operation(RecordType.OTHER).closed("DROPPED");
+    }
+
+    private CallObserver.Operation operation(RecordType type) {
+        return operations.computeIfAbsent(type, first -> calls.operation("dns", first.name()));
+    }
+
+    private final class Exchange {
+        private final Question question;
+        private final boolean datagram;
+        private final long beganNanos = clock.monotonicNanos();
+
+        Exchange(Question question, boolean datagram) {
+            this.question = question;
+            this.datagram = datagram;
+        }
+
+        CompletableFuture<byte[]> answer(InetAddress sender) {
+            if (question.verdict() != ResponseCode.NOERROR) {
+                return CompletableFuture.completedFuture(refuse(question.verdict()));
+            }
+            return zone.findDomain(question.name())
+                    .map(domain -> lookup.find(sender, domain.subjectOf(question.name()))
+                            .thenApply(finding -> tell(domain, finding))
+                            .exceptionally(this::fail))
+                    .orElseGet(() -> CompletableFuture.completedFuture(refuse(ResponseCode.REFUSED)));
+        }
+
+        private byte[] tell(Domain domain, Finding finding) {
+            if (!finding.code().isAuthoritative()) {
+                return refuse(finding.code());
+            }
+            Reply reply = begin();
+            zone.fill(reply, question, domain, finding);
+            return finish(reply, finding.code(), outcome(finding, reply));
+        }
+
+        private byte[] fail(Throwable thrown) {
+            Throwable cause = Failures.cause(thrown);
+            if (cause instanceof DeniedException || cause instanceof OverBudgetException) {
+                return refuse(ResponseCode.REFUSED);
+            }
+            if (cause instanceof RejectedExecutionException
+                    || !Failures.name(Failures.describe(cause).reason()).equals(INTERNAL)) {
+                return refuse(ResponseCode.SERVFAIL);
+            }
+            LOG.error("A question of DNS failed", cause);
+            return finish(begin(), ResponseCode.SERVFAIL, INTERNAL);
+        }
+
+        private byte[] refuse(ResponseCode code) {
+            return finish(begin(), code, code.name());
+        }
+
+        private Reply begin() {
+            return new Reply(question, datagram, config, buffers);
+        }
+
+        private byte[] finish(Reply reply, ResponseCode code, String outcome) {
+            operation(question.type()).answered(outcome, clock.monotonicNanos() - beganNanos);
+            return reply.finish(code);
+        }
+    }
+
+    private static String outcome(Finding finding, Reply reply) {
+        if (finding.code() != ResponseCode.NOERROR) {
+            return finding.code().name();
+        }
+        if (finding.stale()) {
+            return "STALE";
+        }
+        return reply.isTruncated() ? "TRUNCATED" : CallObserver.OK;
+    }
+}

@@ -1,0 +1,46 @@
+package io.serviceregistry.node.dns;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.DatagramPacket;
+import java.net.InetSocketAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers datagrams. While the network takes no answers, questions are dropped, and their senders ask again. */
+final class UdpQuestions extends SimpleChannelInboundHandler<DatagramPacket> {
+    private static final Logger LOG = LoggerFactory.getLogger(UdpQuestions.class);
+
+    private final Responder responder;
+
+    UdpQuestions(Responder responder) {
+        this.responder = responder;
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, DatagramPacket packet) {
+        if (!ctx.channel().isWritable()) {
+            responder.dropped();
+            return;
+        }
+        InetSocketAddress sender = packet.sender();
+        responder
+                .answer(ByteBufUtil.getBytes(packet.content()), sender.getAddress(), true)
+                .ifPresent(answer -> {
+                    var unused = answer.thenAccept(bytes -> send(ctx, bytes, sender));
+                });
+    }
+
+    private static void send(ChannelHandlerContext ctx, byte[] answer, InetSocketAddress to) {
+        var unused = ctx.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(answer), to));
+    }
+
+    /** The socket is everybody's, and stays open. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        responder.dropped();
+        LOG.debug("A datagram was lost", cause);
+    }
+}

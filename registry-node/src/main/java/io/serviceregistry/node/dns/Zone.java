@@ -1,0 +1,64 @@
+package io.serviceregistry.node.dns;
+
+import io.serviceregistry.node.config.DnsConfig;
+import io.serviceregistry.node.dns.Lookup.Finding;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/** The domains of the door, and which of the records of a name answer a question. Confined to the door's thread. */
+final class Zone {
+    private final List<Domain> domains;
+    private final Host server;
+    private final Random random;
+
+    /** {@code ownHost} is named as the name server. */
+    Zone(DnsConfig config, String ownHost, Random random) {
+        this.domains = config.domains().stream()
+                .sorted(Comparator.comparingInt(String::length).reversed()) // one may lie within another
+                .map(domain -> new Domain(domain, config.datacenter()))
+                .toList();
+        this.server = Host.of(ownHost).orElse(new Host(RecordType.CNAME, "invalid"));
+        this.random = random;
+    }
+
+    Optional<Domain> findDomain(Name name) {
+        return domains.stream().filter(domain -> name.isWithin(domain.apex())).findFirst();
+    }
+
+    void fill(Reply reply, Question question, Domain domain, Finding finding) {
+        Records records = finding.records();
+        RecordType type = question.type();
+        if (type == RecordType.ANY) { // one set of records will do (RFC 8482, 4.1)
+            type = records.hosts(RecordType.A).isEmpty() ? RecordType.AAAA : RecordType.A;
+        }
+        if (type == RecordType.SRV) {
+            some(records.targets(), reply.tooMany()).forEach(target -> reply.target(target, domain));
+        } else if (type == RecordType.A || type == RecordType.AAAA) {
+            // A name has addresses or one alias, never both.
+            (records.hasAddress()
+                            ? some(records.hosts(type), reply.tooMany())
+                            : some(records.hosts(RecordType.CNAME), 1))
+                    .forEach(reply::host);
+        } else if (type == RecordType.NS && question.name().equals(domain.apex())) {
+            reply.nameServer(server, domain);
+        }
+        if (reply.isEmpty()) { // beside answers HAProxy takes an authority for damage
+            reply.startOfAuthority(server, domain, finding.logIndex());
+        }
+    }
+
+    /** At most so many. Each is as likely to be among them, and to be the first, as any other. */
+    private <T> List<T> some(List<T> all, int most) {
+        List<T> some = new ArrayList<>();
+        int first = all.size() > most ? random.nextInt(all.size()) : 0;
+        for (int i = 0; i < Math.min(most, all.size()); i++) {
+            some.add(all.get((first + i) % all.size()));
+        }
+        Collections.shuffle(some, random);
+        return some;
+    }
+}

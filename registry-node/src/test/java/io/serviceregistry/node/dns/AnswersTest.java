@@ -1,0 +1,212 @@
+package io.serviceregistry.node.dns;
+
+import static io.serviceregistry.node.dns.Messages.question;
+import static io.serviceregistry.node.dns.Messages.withByte;
+import static io.serviceregistry.node.dns.Messages.withEdns;
+import static io.serviceregistry.node.dns.TestedZone.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.dns.Messages.Answer;
+import io.serviceregistry.node.testkit.Fixtures;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which records answer which question. */
+class AnswersTest {
+    private static final String ORDERS = "orders.service.consul";
+
+    private TestedZone zone = new TestedZone(Map.of("REGISTRY_DNS_TTL", "3s"));
+
+    @Test
+    void eachAddressIsAnsweredOnceWithAuthorityAndWithoutRecursion() {
+        zone.register("orders", "10.0.0.1:80", "10.0.0.1:81", "10.0.0.2", "[fd00::1]");
+
+        Answer answer = zone.ask("A", ORDERS);
+
+        assertThat(answer.answers()).containsExactlyInAnyOrder(ORDERS + ". 3 A 10.0.0.1", ORDERS + ". 3 A 10.0.0.2");
+        assertThat(answer.id()).isEqualTo(7);
+        assertThat(answer.flags()).isEqualTo(0x8500);
+        assertThat(answer.authority()).isEmpty();
+        assertThat(zone.ask("AAAA", ORDERS).data()).containsExactly("fd00:0:0:0:0:0:0:1");
+        assertThat(zone.counted).containsExactly("A OK", "AAAA OK");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 50})
+    void everyInstanceComesFirstNowAndThen(int instances) {
+        zone.registerMany("orders", instances);
+
+        assertThat(IntStream.range(0, 10 * instances)
+                        .mapToObj(i -> zone.ask("A", ORDERS).data().get(0))
+                        .distinct())
+                .hasSize(instances);
+    }
+
+    @Test
+    void srvHasEachPortOnceAndAnAddressForEachTargetOfOurs() {
+        zone.register("orders", "10.0.0.1", "10.0.0.1:80", "10.0.0.1:81", "Shop.example.:82", "no..name:83");
+
+        Answer answer = zone.ask("SRV", ORDERS);
+
+        assertThat(answer.data())
+                .containsExactlyInAnyOrder(
+                        "1 100 80 0a000001.addr.dc1.consul.",
+                        "1 100 81 0a000001.addr.dc1.consul.",
+                        "1 100 82 shop.example.");
+        assertThat(answer.additional()).hasSize(2).containsOnly("0a000001.addr.dc1.consul. 3 A 10.0.0.1");
+    }
+
+    @Test
+    void serviceOfHostNamesAloneIsAnAliasOfOne() {
+        zone.register("orders", "a.example", "b.example");
+
+        assertThat(zone.ask("A", ORDERS).answers()).singleElement().asString().matches(".* CNAME [ab].example.");
+    }
+
+    @Test
+    void weightsAreScaledAndKeepTheirProportionsBeyondSixteenBits() {
+        zone = new TestedZone(Map.of("REGISTRY_DNS_WEIGHT_SCALE", "256"));
+        zone.register(instance("orders", "a", "a").weight(2));
+        assertThat(zone.ask("SRV", ORDERS).data()).containsExactly("1 512 80 a.");
+
+        zone.register(instance("orders", "b", "b").weight(1_000_000));
+        zone.register(instance("orders", "c", "c").weight(200_000));
+        assertThat(zone.ask("SRV", ORDERS).data())
+                .containsExactlyInAnyOrder("1 1 80 a.", "1 65535 80 b.", "1 13107 80 c.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 2", "true, 1"})
+    void criticalIsNeverListedAndWarningUnlessOnlyPassing(String onlyPassing, int listed) {
+        zone = new TestedZone(Map.of("REGISTRY_DNS_ONLY_PASSING", onlyPassing));
+        for (CheckStatus status : CheckStatus.values()) {
+            zone.register(
+                    instance("orders", status.name(), status.name()).checks(List.of(Fixtures.check("c", status))));
+        }
+
+        assertThat(zone.ask("SRV", ORDERS).data())
+                .hasSize(listed)
+                .contains("1 100 80 passing.")
+                .doesNotContain("1 100 80 critical.");
+    }
+
+    @Test
+    void serviceWithoutAHealthyInstanceDoesNotExist() {
+        assertNothing(zone.ask("A", ORDERS), "NXDOMAIN");
+        zone.register("orders", "10.0.0.1");
+        assertThat(zone.ask("A", ORDERS).answers()).hasSize(1);
+
+        zone.apply(Fixtures.override("orders/10.0.0.1", Status.OUT_OF_SERVICE));
+
+        assertNothing(zone.ask("A", ORDERS), "NXDOMAIN");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"AAAA", "TXT", "SOA", "NS"})
+    void nameExistsThoughItHasNoRecordOfAType(String type) {
+        zone.register(instance("orders", "web/o1", "10.0.0.1").metadata(Fixtures.metadata("not", "shown")));
+
+        assertNothing(zone.ask(type, ORDERS), "NOERROR");
+        assertNothing(zone.ask(type, "web.node.consul"), "NOERROR");
+        assertNothing(zone.ask(type, "0a000001.addr.dc1.consul"), "NOERROR");
+    }
+
+    @Test
+    void endpointNamedIpStandsForTheFirst() {
+        zone.register(instance("orders", "o", "pod")
+                .endpoints(List.of(new Endpoint("", "http://pod"), new Endpoint("ip", "http://10.0.0.1"))));
+
+        assertThat(zone.ask("A", ORDERS).data()).containsExactly("10.0.0.1");
+    }
+
+    @Test
+    void anyGetsOneSetOfRecords() {
+        zone.register("orders", "10.0.0.1", "[fd00::1]");
+
+        assertThat(zone.ask("ANY", ORDERS).data()).containsExactly("10.0.0.1");
+    }
+
+    @Test
+    void apexNamesThisNodeAndItsLogIndex() {
+        zone.register("orders", "10.0.0.1");
+
+        assertThat(zone.ask("SOA", "consul").data())
+                .containsExactly("0a090909.addr.dc1.consul. hostmaster.consul. "
+                        + zone.leader.image().logIndex() + " 3600 600 86400 3");
+        assertThat(zone.ask("NS", "consul").data()).containsExactly("0a090909.addr.dc1.consul.");
+        assertThat(zone.ask("NS", "consul").additional()).containsExactly("0a090909.addr.dc1.consul. 3 A 10.9.9.9");
+    }
+
+    @Test
+    void ednsIsSpokenToWhoSpeaksItInVersionZero() {
+        byte[] question = question("SOA", "consul");
+
+        assertThat(zone.ask(question).additional()).isEmpty();
+        assertThat(zone.ask(withEdns(question, 4096, 0)).additional()).containsExactly("OPT 1232 00000000");
+        Answer newer = zone.ask(withEdns(question, 4096, 1));
+        assertThat(newer.additional()).containsExactly("OPT 1232 01000000");
+        assertThat(newer.answers()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 512, 7", "800, 800, 12", "4096, 1232, 19"})
+    void datagramIsCutAtWholeRecordsWithTheirAddresses(int asked, int limit, int records) {
+        zone.registerMany("orders", 30);
+
+        Answer answer = zone.ask(withEdns(question("SRV", ORDERS), asked, 0));
+
+        assertThat(answer.truncated()).isTrue();
+        assertThat(answer.bytes()).isLessThanOrEqualTo(limit);
+        assertThat(answer.answers()).hasSize(records);
+        assertThat(answer.additional()).hasSize(records + 1);
+        assertThat(zone.counted).containsExactly("SRV TRUNCATED");
+    }
+
+    @Test
+    void malformedQuestionsAreToldSo() {
+        byte[] good = question("A", ORDERS);
+
+        assertThat(List.of(
+                        Arrays.copyOf(good, good.length - 1),
+                        withByte(good, 5, 0), // no question
+                        withByte(good, 5, 2),
+                        withByte(good, 11, 1), // a record that is not there
+                        withByte(withByte(good, 12, 0xC0), 13, 12), // a name that points at itself
+                        question("A", "x".repeat(64) + ".consul"),
+                        question("A", "x.".repeat(124) + "consul"),
+                        withEdns(withEdns(good, 512, 0), 512, 0)))
+                .allSatisfy(wrong -> assertThat(zone.ask(wrong).code()).isEqualTo("FORMERR"));
+        assertThat(zone.ask("A", "x" + "x.".repeat(123) + "consul").code()).isEqualTo("NXDOMAIN");
+    }
+
+    @Test
+    void updatesTransfersAndOtherClassesAreNotServed() {
+        byte[] good = question("A", ORDERS);
+
+        assertThat(zone.ask(withByte(good, 2, 5 << 3)).code()).isEqualTo("NOTIMP");
+        assertThat(zone.ask("AXFR", "consul").code()).isEqualTo("NOTIMP");
+        assertThat(zone.ask(withByte(good, good.length - 1, 3)).code()).isEqualTo("REFUSED");
+    }
+
+    @Test
+    void answersAndScrapsGetNoAnswer() {
+        assertThat(zone.send(withByte(question("A", ORDERS), 2, 0x80))).isEmpty();
+        assertThat(zone.send(new byte[11])).isEmpty();
+        assertThat(zone.counted).containsExactly("OTHER DROPPED", "OTHER DROPPED");
+    }
+
+    private static void assertNothing(Answer answer, String code) {
+        assertThat(answer.code()).isEqualTo(code);
+        assertThat(answer.answers()).isEmpty();
+        assertThat(answer.authority()).singleElement().asString().matches("consul. 3 SOA .* 3");
+    }
+}

@@ -1,0 +1,146 @@
+package io.serviceregistry.node.dns;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/** A client's side of the wire, written apart from the door's. */
+final class Messages {
+    private static final Map<String, Integer> TYPES = Map.of(
+            "A", 1, "NS", 2, "CNAME", 5, "SOA", 6, "PTR", 12, "TXT", 16, "AAAA", 28, "SRV", 33, "AXFR", 252, "ANY",
+            255);
+    private static final List<String> CODES =
+            List.of("NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED");
+
+    /** Records are as dig prints them, without the class. */
+    record Answer(
+            int id,
+            int flags,
+            int bytes,
+            String question,
+            List<String> answers,
+            List<String> authority,
+            List<String> additional) {
+        String code() {
+            return CODES.get(flags & 0xF);
+        }
+
+        boolean truncated() {
+            return (flags & 0x200) != 0;
+        }
+
+        /** Of the answers: without name, TTL and type. */
+        List<String> data() {
+            return answers.stream().map(line -> line.split(" ", 4)[3]).toList();
+        }
+    }
+
+    private Messages() {}
+
+    /** With the id 7, and recursion desired. */
+    static byte[] question(String type, String name) {
+        ByteBuffer out = ByteBuffer.allocate(1_000).put(HexFormat.of().parseHex("000701000001000000000000"));
+        for (String label : name.split("\\.", -1)) {
+            out.put((byte) label.length()).put(label.getBytes(StandardCharsets.ISO_8859_1));
+        }
+        out.put((byte) 0)
+                .putShort(Objects.requireNonNull(TYPES.get(type)).shortValue())
+                .putShort((short) 1);
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    /** With the bit for DNSSEC, and an option that nobody knows. */
+    static byte[] withEdns(byte[] question, int payload, int version) {
+        byte[] opt = HexFormat.of().parseHex("000029%04x00%02x80000006fde90002abcd".formatted(payload, version));
+        return withByte(
+                ByteBuffer.allocate(question.length + opt.length)
+                        .put(question)
+                        .put(opt)
+                        .array(),
+                11,
+                question[11] + 1);
+    }
+
+    static byte[] withByte(byte[] message, int offset, int value) {
+        byte[] changed = message.clone();
+        changed[offset] = (byte) value;
+        return changed;
+    }
+
+    /** Fails unless every count and length is right. */
+    static Answer read(byte[] message) {
+        ByteBuffer in = ByteBuffer.wrap(message).position(12);
+        String question = "";
+        if (in.getShort(4) == 1) {
+            question = name(in);
+            in.getInt();
+        }
+        Answer answer = new Answer(
+                in.getChar(0),
+                in.getChar(2),
+                message.length,
+                question,
+                section(in, 6),
+                section(in, 8),
+                section(in, 10));
+        assertThat(in.remaining()).isZero();
+        return answer;
+    }
+
+    private static List<String> section(ByteBuffer in, int countAt) {
+        return IntStream.range(0, in.getChar(countAt)).mapToObj(i -> line(in)).toList();
+    }
+
+    private static String line(ByteBuffer in) {
+        String owner = name(in);
+        int type = in.getChar();
+        int payload = in.getChar();
+        int ttl = in.getInt();
+        int end = in.getChar() + in.position();
+        String data = switch (type) {
+            case 1 -> "A " + address(in, 4);
+            case 2 -> "NS " + name(in);
+            case 5 -> "CNAME " + name(in);
+            case 6 ->
+                "SOA %s %s %d %d %d %d %d"
+                        .formatted(name(in), name(in), in.getInt(), in.getInt(), in.getInt(), in.getInt(), in.getInt());
+            case 28 -> "AAAA " + address(in, 16);
+            case 33 ->
+                "SRV %d %d %d %s".formatted((int) in.getChar(), (int) in.getChar(), (int) in.getChar(), name(in));
+            default -> "OPT %d %08x".formatted(payload, ttl);
+        };
+        assertThat(in.position()).isEqualTo(end);
+        return type == 41 ? data : owner + ' ' + ttl + ' ' + data;
+    }
+
+    private static String name(ByteBuffer in) {
+        int length = in.get() & 0xFF;
+        if (length >= 0xC0) {
+            return name(in.duplicate().position(((length & 0x3F) << 8) | (in.get() & 0xFF)));
+        }
+        return length == 0 ? "" : new String(take(in, length), StandardCharsets.ISO_8859_1) + '.' + name(in);
+    }
+
+    private static String address(ByteBuffer in, int length) {
+        try {
+            return InetAddress.getByAddress(take(in, length)).getHostAddress();
+        } catch (UnknownHostException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static byte[] take(ByteBuffer in, int length) {
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return bytes;
+    }
+}
