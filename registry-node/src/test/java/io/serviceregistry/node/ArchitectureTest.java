@@ -139,7 +139,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule nettyStaysInTheDoors = noClasses()
             .that()
-            .resideOutsideOfPackages(NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..")
+            .resideOutsideOfPackages(NODE + "dns..", NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..")
@@ -453,7 +453,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule doorsCallUseCases = noClasses()
             .that()
-            .resideInAnyPackage(NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..", NODE + "consul..", NODE + "eureka..")
+            .resideInAnyPackage(NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..", NODE + "consul..", NODE + "dns..", NODE + "eureka..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(NODE + "boot..", NODE + "core.state..", NODE + "lease..", NODE + "raft..")

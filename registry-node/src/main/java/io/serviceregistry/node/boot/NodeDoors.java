@@ -5,6 +5,7 @@ import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.consul.ConsulDoor;
+import io.serviceregistry.node.dns.DnsServer;
 import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
@@ -78,7 +79,22 @@ record NodeDoors(
             doors.add(eureka);
         }
         doors.addAll(http.servers(List.of(new BrowserRules(cluster, tls.mode()), new PacedAnswers(answers)), calls));
+        if (config.dns().door().enabled()) {
+            doors.add(dns(calls));
+        }
         return doors.stream();
+    }
+
+    private Door dns(CallMeters calls) {
+        return new DnsServer(
+                Listener.forDoor(config, config.dns().door(), tls, rooms),
+                config.dns(),
+                config.self().http().orElse(config.self().grpc()).host(),
+                useCases.discovery(),
+                calls,
+                clock,
+                new Random(new SecureRandom().nextLong()),
+                threads.pages());
     }
 
     private List<HttpRoutes> routes(List<BindableService> api) {
