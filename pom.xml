@@ -51,6 +51,7 @@
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
     <netty.version>4.2.17.Final</netty.version>
+    <jmustache.version>1.16</jmustache.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
@@ -294,6 +295,12 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <!-- Templates of registryctl: 81 KB without dependencies, BSD, kept by Michael Bayne. Unlike FreeMarker's, its templates run no code. -->
+      <dependency>
+        <groupId>com.samskivert</groupId>
+        <artifactId>jmustache</artifactId>
+        <version>${jmustache.version}</version>
       </dependency>
       <!-- A browser's library as a jar; of what is shipped only its one module is part. -->
       <dependency>
