@@ -23,6 +23,7 @@ final class Examples {
         agent --config services.yaml
         discover payments --zone eu-1
         watch payments
+        template pay.mustache:pay.conf --reload "nginx -s reload"
         services --ns shop
         namespaces
         instance payments p1

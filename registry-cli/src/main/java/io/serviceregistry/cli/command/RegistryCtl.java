@@ -64,6 +64,7 @@ public final class RegistryCtl extends CommandGroup {
                 .addSubcommand(new AgentCommand(session))
                 .addSubcommand(new Discover(session))
                 .addSubcommand(new Watch(session))
+                .addSubcommand(new TemplateCommand(session))
                 .addSubcommand(new Services(session))
                 .addSubcommand(new Namespaces(session))
                 .addSubcommand(new ShowInstance(session))

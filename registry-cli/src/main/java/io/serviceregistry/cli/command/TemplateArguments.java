@@ -1,0 +1,67 @@
+package io.serviceregistry.cli.command;
+
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.cli.template.FileTemplate;
+import io.serviceregistry.cli.text.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The arguments {@code TEMPLATE:FILE}. */
+final class TemplateArguments {
+    private TemplateArguments() {}
+
+    /** The templates, by the files that they make. */
+    static Map<Path, FileTemplate> read(List<String> pairs, String namespace) {
+        Map<Path, FileTemplate> templates = new LinkedHashMap<>();
+        Set<Path> sources = new HashSet<>();
+        for (String pair : pairs) {
+            String[] names = pair.split(":", -1);
+            if (names.length != 2 || names[0].isEmpty() || names[1].isEmpty()) {
+                throw wrong(pair, "TEMPLATE:FILE, such as payments.mustache:payments.conf");
+            }
+            try {
+                Path source = Path.of(names[0]);
+                FileTemplate template = new FileTemplate(names[0], TextFile.read(source), namespace);
+                sources.add(source.toRealPath());
+                if (templates.put(target(names[1]), template) != null
+                        || !Collections.disjoint(sources, templates.keySet())) {
+                    throw wrong(pair, "a FILE that is named once, and is no template");
+                }
+            } catch (IOException e) {
+                throw new CliException(
+                        ExitCode.USAGE,
+                        "BAD_TEMPLATE",
+                        "cannot read " + names[0] + ": "
+                                + (e instanceof NoSuchFileException ? "no such file" : e.getMessage()));
+            }
+        }
+        return templates;
+    }
+
+    /** A device such as /dev/stdout is refused: it would be replaced by a file. */
+    private static Path target(String name) throws IOException {
+        Path file = Path.of(name).toAbsolutePath();
+        if (Files.isRegularFile(file)) {
+            return file.toRealPath();
+        }
+        Path folder = file.getParent();
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) || folder == null || !Files.isDirectory(folder)) {
+            throw wrong(name, "a plain file, in a folder that exists");
+        }
+        return folder.toRealPath().resolve(file.getFileName());
+    }
+
+    private static CliException wrong(String given, String expected) {
+        return new CliException(ExitCode.USAGE, "USAGE", "'" + given + "' (expected: " + expected + ')');
+    }
+}

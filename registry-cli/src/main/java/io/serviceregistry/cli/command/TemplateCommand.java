@@ -1,0 +1,187 @@
+package io.serviceregistry.cli.command;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.output.Printable;
+import io.serviceregistry.cli.template.FileTemplate;
+import io.serviceregistry.cli.template.QuietPeriod;
+import io.serviceregistry.cli.template.Reload;
+import io.serviceregistry.cli.template.Rendering;
+import io.serviceregistry.cli.template.WholeFiles;
+import io.serviceregistry.cli.time.Clock;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.UnavailableException;
+import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.WatchState;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Keeps files in step with services, until a signal ends it. */
+@Command(
+        name = "template",
+        description = {
+            "Write files from Mustache templates, such as the upstreams of a proxy, and keep them current until interrupted. While the registry is away they stay as they are.",
+            "",
+            "  {{#service payments}}",
+            "  server {{address}} weight={{weight}};",
+            "  {{/service payments}}",
+            "",
+            "The section 'service [NAMESPACE/]NAME [SELECTOR]' repeats for each healthy instance with an address; with ^ for # it stands where there is none. Within it:",
+            "  address, host, port, scheme  of the first endpoint; address is host:port",
+            "  id, zone, weight, meta.KEY   as registered",
+            "  weight256                    the weight, scaled down to HAProxy's 1..256",
+            "  -index, #-first, #-last      the place in the list, from 1",
+            "  #ip                          if the host is an address, not a name",
+            "  #tag.NAME, #meta.KEY         if the instance has it",
+            "  #tags                        for each tag, which is {{.}}",
+            "  #endpoint.NAME               with the address of that endpoint",
+            "A text is one word of up to 255 of A-Z a-z 0-9 . _ -; any other character, and a missing text, becomes _.",
+            ""
+        })
+final class TemplateCommand implements Callable<Integer> {
+    /** Between two looks at the views, which cost no call. */
+    private static final Duration TICK = Duration.ofMillis(50);
+
+    private final Session session;
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "TEMPLATE:FILE",
+            description = "A template, read at the start, and the file that it makes.")
+    private List<String> pairs = List.of();
+
+    @Option(
+            names = "--reload",
+            paramLabel = "COMMAND",
+            description = "For sh, at the start and after files have changed. Repeated every 5s while it fails.")
+    private @Nullable String reload;
+
+    @Option(
+            names = "--reload-timeout",
+            paramLabel = "DURATION",
+            description = "After which that command is killed; default: 30s.")
+    private Duration reloadTimeout = Duration.ofSeconds(30);
+
+    @Option(
+            names = "--quiet-period",
+            paramLabel = "DURATION",
+            description = "Write when nothing has changed for so long, or after five times that; default: 1s.")
+    private Duration quiet = Duration.ofSeconds(1);
+
+    @Option(names = "--once", description = "Write, reload if a file has changed, and end.")
+    private boolean once;
+
+    @Mixin
+    private NamespaceOption namespace = new NamespaceOption();
+
+    private boolean owesReload;
+
+    TemplateCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Map<Path, FileTemplate> templates = TemplateArguments.read(pairs, namespace.value());
+        try (RegistryClient client = session.connectForLong()) {
+            Map<ViewQuery, ServiceView> views = new LinkedHashMap<>();
+            templates
+                    .values()
+                    .forEach(template ->
+                            template.queries().forEach(query -> views.computeIfAbsent(query, client::view)));
+            Rendering rendering = new Rendering(
+                    templates, query -> Objects.requireNonNull(views.get(query)).current());
+            awaitRegistry(views.values());
+            if (once) {
+                publish(rendering.findTexts().orElseThrow());
+            } else {
+                follow(rendering, views.values());
+            }
+        }
+        return 0;
+    }
+
+    /** A refusal at the start is a mistake of the operator, and ends the command. An outage is waited out. */
+    private void awaitRegistry(Collection<ServiceView> views) {
+        try {
+            views.forEach(view -> view.awaitSynced(session.options().timeout()));
+        } catch (UnavailableException away) {
+            if (once) {
+                throw away;
+            }
+            notice(away.getMessage() + "; the files stay as they are until the registry answers");
+        }
+    }
+
+    private void follow(Rendering rendering, Collection<ServiceView> views) throws InterruptedException {
+        Clock clock = session.clock();
+        QuietPeriod<Map<Path, String>> period = new QuietPeriod<>(quiet);
+        WatchCondition condition = new WatchCondition(clock);
+        owesReload = true; // an earlier run may have ended between writing and reloading
+        while (true) {
+            report(views, condition);
+            Optional<Map<Path, String>> texts = rendering.findTexts();
+            if (texts.isPresent() && period.isDue(texts.get(), clock.monotonicNanos())) {
+                try {
+                    publish(texts.get());
+                } catch (CliException failure) {
+                    notice(failure.getMessage() + "; trying again");
+                    period.retry(clock.monotonicNanos());
+                }
+            }
+            clock.pause(TICK);
+        }
+    }
+
+    /** Speaks of the view that is worst off. */
+    private void report(Collection<ServiceView> views, WatchCondition condition) {
+        ServiceView worst = Collections.min(views, Comparator.comparing(ServiceView::isConnected));
+        WatchState state = worst.state();
+        if (state instanceof WatchState.Rejected rejected) {
+            throw rejected.cause();
+        }
+        if (state.refusal().isPresent() && worst.current().source() == ServiceSnapshot.Source.NONE) {
+            throw state.refusal().get();
+        }
+        condition.line(state).ifPresent(this::notice);
+    }
+
+    private void publish(Map<Path, String> texts) throws InterruptedException {
+        WholeFiles.write(texts, file -> {
+            owesReload = true;
+            session.answer(
+                    event("written").put("file", file.toString()),
+                    () -> session.terminal().answer("wrote " + file));
+        });
+        if (owesReload && reload != null) {
+            new Reload(reload, reloadTimeout, session.locale()).run();
+            owesReload = false;
+            session.answer(event("reloaded"), () -> session.terminal().answer("reloaded"));
+        }
+    }
+
+    private static ObjectNode event(String name) {
+        return JsonNodeFactory.instance.objectNode().put("event", name);
+    }
+
+    private void notice(String line) {
+        session.terminal().notice("registryctl: " + Printable.of(line));
+    }
+}

@@ -1,0 +1,148 @@
+package io.serviceregistry.cli.template;
+
+import com.samskivert.mustache.BasicCollector;
+import com.samskivert.mustache.Mustache;
+import com.samskivert.mustache.MustacheException;
+import com.samskivert.mustache.Template;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.ViewQuery;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A template, and the services that it names. Its mistakes show when it is read, not when the first instance comes or the last one goes. */
+public final class FileTemplate {
+    private static final Pattern SERVICE = Pattern.compile("service\\s+(?:([^\\s/]+)/)?([^\\s/]+)(?:\\s+(.+))?");
+    private static final Set<String> OF_THE_LIBRARY = Set.of(".", "this", "-first", "-last", "-index");
+
+    private static final Mustache.Compiler COMPILER = Mustache.compiler()
+            .escapeHTML(false)
+            .strictSections(true)
+            .nullValue(InstanceValues.BLANK)
+            .withCollector(
+                    new BasicCollector() { // maps and lists; the default one calls methods by reflection
+                        @Override
+                        public <K, V> Map<K, V> createFetcherCache() {
+                            return new ConcurrentHashMap<>();
+                        }
+                    });
+
+    private final String source;
+    private final Map<String, ViewQuery> sections = new LinkedHashMap<>();
+    private final Set<String> names = new HashSet<>();
+    private final Template template;
+
+    /**
+     * Reads a template.
+     *
+     * @param source its name, for messages
+     * @param namespace of the services that name none
+     */
+    public FileTemplate(String source, String text, String namespace) {
+        this.source = source;
+        try {
+            this.template = COMPILER.compile(text);
+        } catch (MustacheException | IndexOutOfBoundsException e) {
+            throw wrong(String.valueOf(e.getMessage()));
+        }
+        template.visit(new Tags(namespace));
+        if (sections.isEmpty()) {
+            throw wrong("no service is named (expected: a section such as {{#service payments}})");
+        }
+        var unused = render(query -> List.of());
+    }
+
+    /** The views that it needs. */
+    public List<ViewQuery> queries() {
+        return List.copyOf(sections.values());
+    }
+
+    String render(Function<ViewQuery, List<InstanceSpec>> healthy) {
+        Map<String, Object> services = new HashMap<>();
+        sections.forEach((section, query) -> services.put(section, InstanceValues.of(healthy.apply(query), names)));
+        try {
+            return template.execute(services);
+        } catch (MustacheException.Context e) {
+            throw wrong("line " + e.lineNo + ": '" + e.key + "' (expected: within a section {{#service NAME}})");
+        }
+    }
+
+    private CliException wrong(String what) {
+        return new CliException(ExitCode.USAGE, "BAD_TEMPLATE", source + ": " + what);
+    }
+
+    private final class Tags implements Mustache.Visitor {
+        private final String namespace;
+
+        Tags(String namespace) {
+            this.namespace = namespace;
+        }
+
+        @Override
+        public void visitText(String text) {}
+
+        @Override
+        public void visitVariable(String name) {
+            if (name.equals("tags") || name.startsWith("endpoint.")) {
+                throw wrong(
+                        "'" + name
+                                + "' is no text (expected: a section, such as {{#tags}}{{.}}{{/tags}} or {{#endpoint.admin}}{{port}}{{/endpoint.admin}})");
+            }
+            note(name);
+        }
+
+        @Override
+        public boolean visitSection(String name) {
+            Matcher service = SERVICE.matcher(name);
+            if (service.matches()) {
+                sections.put(
+                        name,
+                        ViewQuery.of(service.group(2))
+                                .inNamespace(Objects.requireNonNullElse(service.group(1), namespace))
+                                .withSelector(Objects.requireNonNullElse(service.group(3), "")));
+            } else {
+                note(name);
+            }
+            return true;
+        }
+
+        @Override
+        public boolean visitInvertedSection(String name) {
+            return visitSection(name);
+        }
+
+        @Override
+        public boolean visitInclude(String name) {
+            throw wrong("'" + name + "' is a part (expected: a template in one piece)");
+        }
+
+        @Override
+        public boolean visitParent(String name) {
+            return visitInclude(name);
+        }
+
+        @Override
+        public boolean visitBlock(String name) {
+            return visitInclude(name);
+        }
+
+        private void note(String name) {
+            if (InstanceValues.has(name)) {
+                names.add(name);
+            } else if (!OF_THE_LIBRARY.contains(name)) {
+                throw wrong("'" + name + "' (expected: a section 'service NAME', and within it " + InstanceValues.NAMES
+                        + ')');
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.serviceregistry.cli.template;
+
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.client.ViewQuery;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The texts of all files, as the views have them now. For one thread. */
+public final class Rendering {
+    private final Map<Path, FileTemplate> templates;
+    private final Function<ViewQuery, ServiceSnapshot> views;
+    private Map<ViewQuery, ServiceSnapshot> rendered = Map.of();
+    private Map<Path, String> texts = Map.of();
+
+    /** {@code templates} are by the files that they make. */
+    public Rendering(Map<Path, FileTemplate> templates, Function<ViewQuery, ServiceSnapshot> views) {
+        this.templates = templates;
+        this.views = views;
+    }
+
+    /** Empty until the registry has told of every service. From then on a view keeps what it knows through any outage. */
+    public Optional<Map<Path, String>> findTexts() {
+        Map<ViewQuery, ServiceSnapshot> known = new HashMap<>();
+        templates
+                .values()
+                .forEach(template -> template.queries().forEach(query -> known.computeIfAbsent(query, views)));
+        if (known.values().stream().anyMatch(snapshot -> snapshot.source() == ServiceSnapshot.Source.NONE)) {
+            return Optional.empty();
+        }
+        if (!known.equals(rendered)) { // a snapshot is the same object until something changes
+            Map<Path, String> made = new LinkedHashMap<>();
+            templates.forEach((file, template) -> made.put(
+                    file,
+                    template.render(query -> Objects.requireNonNull(known.get(query)).healthy().stream()
+                            .map(Instance::spec)
+                            .toList())));
+            texts = made;
+            rendered = known;
+        }
+        return Optional.of(texts);
+    }
+}

@@ -1,0 +1,114 @@
+package io.serviceregistry.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.serviceregistry.cli.testkit.RunningCommand;
+import io.serviceregistry.cli.time.SystemClock;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.node.boot.EmbeddedRegistry;
+import io.serviceregistry.node.boot.FreePorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code registryctl template} before a real node. */
+class TemplateClusterTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String IDS = "{{#service pay}}\r\n{{id}}\r\n{{/service pay}}\r\n";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void fileFollowsTheServiceThroughAFailedReloadAndOutlivesTheRegistry() throws Exception {
+        Files.writeString(folder.resolve("in"), IDS, StandardCharsets.UTF_16);
+        EmbeddedRegistry registry = EmbeddedRegistry.start();
+        try (registry;
+                RegistryClient client = RegistryClient.builder()
+                        .addresses(registry.address())
+                        .callDeadline(PATIENCE)
+                        .build()) {
+            register(client, "p1");
+            assertOnceReloadsOnlyAfterAChange(registry.address());
+
+            try (RunningCommand template = template(
+                    registry.address(),
+                    "out",
+                    "--quiet-period=10ms",
+                    "--reload=cd '" + folder + "' && grep -q p2 out && cp out loaded")) {
+                await().atMost(PATIENCE)
+                        .untilAsserted(
+                                () -> assertThat(template.printed().err()).contains("ended with 1; trying again"));
+                register(client, "p2");
+                await().atMost(PATIENCE)
+                        .untilAsserted(
+                                () -> assertThat(folder.resolve("loaded")).hasContent("p1\np2"));
+
+                registry.close();
+                await().atMost(PATIENCE)
+                        .untilAsserted(
+                                () -> assertThat(template.printed().err()).contains("asking another node"));
+            }
+        }
+        assertThat(folder.resolve("out")).hasContent("p1\np2");
+    }
+
+    private void assertOnceReloadsOnlyAfterAChange(String address) {
+        String[] hanging = {"--once", "--timeout=1m", "--reload=exec sleep 600", "--reload-timeout=10ms"};
+        RunningCommand first = template(address, "out", hanging);
+        assertThat(first.awaitEnd()).isEqualTo(1);
+        assertThat(first.printed().err()).contains("was killed");
+        assertThat(folder.resolve("out")).content().isEqualTo("p1\r\n");
+
+        assertThat(template(address, "out", hanging).awaitEnd()).isZero();
+    }
+
+    @Test
+    void startWithoutARegistryLeavesTheFileAlone() throws IOException {
+        Files.writeString(folder.resolve("in"), IDS);
+        Files.writeString(folder.resolve("out"), "p1");
+
+        assertThat(template(nobody(), "out", "--once", "--timeout=100ms").awaitEnd())
+                .isEqualTo(4);
+        try (RunningCommand template = template(nobody(), "out", "--timeout=100ms")) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(template.printed().err()).contains("the files stay"));
+        }
+
+        assertThat(folder.resolve("out")).hasContent("p1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"in", ".", "absent/out", "out:reload"})
+    void fileThatCannotBeMeantIsRefused(String file) throws IOException {
+        Files.writeString(folder.resolve("in"), IDS);
+
+        assertThat(template(nobody(), file, "--once").awaitEnd()).isEqualTo(2);
+    }
+
+    private static String nobody() {
+        return "127.0.0.1:" + FreePorts.find(1).get(0);
+    }
+
+    private static void register(RegistryClient client, String id) {
+        var unused = client.register(InstanceSpec.of("pay", id, "http://" + id).withLease(LeasePolicy.withoutTtl()));
+    }
+
+    private RunningCommand template(String address, String file, String... options) {
+        List<String> arguments = new ArrayList<>(
+                List.of("--address", address, "template", folder.resolve("in") + ":" + folder.resolve(file)));
+        arguments.addAll(List.of(options));
+        return new RunningCommand(new SystemClock(), arguments);
+    }
+}

@@ -1,0 +1,33 @@
+package io.serviceregistry.cli.template;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class QuietPeriodTest {
+    private final QuietPeriod<Character> period = new QuietPeriod<>(Duration.ofNanos(2));
+
+    /** A character is a tick. */
+    @ParameterizedTest
+    @CsvSource({"aaaa, a...", "abcddddd, a....d..", "abcdefghijklm, a..........l."})
+    void firstIsDueAtOnceAndLaterOnesAtRestOrAfterFivePeriods(String values, String expected) {
+        StringBuilder due = new StringBuilder();
+        for (int tick = 0; tick < values.length(); tick++) {
+            due.append(period.isDue(values.charAt(tick), tick) ? values.charAt(tick) : '.');
+        }
+
+        assertThat(due).hasToString(expected);
+    }
+
+    @Test
+    void whatFailedIsDueAgainWithoutAChange() {
+        assertThat(period.isDue('a', 0)).isTrue();
+        period.retry(0);
+
+        assertThat(period.isDue('a', QuietPeriod.RETRY.toNanos() - 1)).isFalse();
+        assertThat(period.isDue('a', QuietPeriod.RETRY.toNanos())).isTrue();
+    }
+}

@@ -1,0 +1,39 @@
+package io.serviceregistry.cli.testkit;
+
+import io.serviceregistry.cli.command.RegistryCtl;
+import io.serviceregistry.cli.command.Surroundings;
+import io.serviceregistry.cli.time.Clock;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A command of {@code registryctl} on a thread of the test's JVM. */
+public final class RunningCommand implements AutoCloseable {
+    private final RecordingTerminal printed = new RecordingTerminal();
+    private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+    private final Thread thread;
+
+    public RunningCommand(Clock clock, List<String> arguments) {
+        Surroundings around = new Surroundings(Map.of(), null, "registryctl", Path.of(""), printed.terminal(), clock);
+        thread = new Thread(
+                () -> exitCode.complete(RegistryCtl.commandLine(around).execute(arguments.toArray(String[]::new))),
+                "registryctl");
+        thread.start();
+    }
+
+    public RecordingTerminal printed() {
+        return printed;
+    }
+
+    public int awaitEnd() {
+        return exitCode.orTimeout(2, TimeUnit.MINUTES).join();
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        awaitEnd();
+    }
+}
