@@ -1,0 +1,76 @@
+package io.serviceregistry.cli.gateways;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Requests to one gateway, one after the other. Over plain sockets, since HTTP clients hide a failure by trying again. */
+final class Traffic implements AutoCloseable {
+    /** Three rounds of all instances. */
+    private static final int WITHOUT = 30;
+
+    private final int port;
+    private final List<String> answeredBy = Collections.synchronizedList(new ArrayList<>());
+    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+
+    Traffic(int port) {
+        this.port = port;
+    }
+
+    /** The instance that answers one request. */
+    String request() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream()
+                    .write("GET / HTTP/1.1\r\nHost: shop\r\nConnection: close\r\n\r\n"
+                            .getBytes(StandardCharsets.UTF_8));
+            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (!answer.startsWith("HTTP/1.1 200")) {
+                throw new IOException(answer);
+            }
+            return answer.substring(answer.lastIndexOf('\n') + 1);
+        }
+    }
+
+    void start() {
+        var unused = thread.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        answeredBy.add(request());
+                    } catch (IOException e) {
+                        failures.add(e.toString());
+                    }
+                },
+                0,
+                5,
+                TimeUnit.MILLISECONDS);
+    }
+
+    boolean hasMoved(String from, String to) {
+        int answered = answeredBy.size();
+        return answeredBy.contains(to) && answered - answeredBy.lastIndexOf(from) > WITHOUT;
+    }
+
+    int answered() {
+        return answeredBy.size();
+    }
+
+    List<String> failures() {
+        return List.copyOf(failures);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}
