@@ -1,6 +1,7 @@
 package io.serviceregistry.bench;
 
 import io.serviceregistry.bench.check.CheckCommand;
+import io.serviceregistry.bench.dns.DnsCommand;
 import io.serviceregistry.bench.fault.FaultsCommand;
 import io.serviceregistry.bench.health.ChecksCommand;
 import io.serviceregistry.bench.load.LoadCommand;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Command;
             SizeCommand.class,
             ChecksCommand.class,
             SecurityCommand.class,
+            DnsCommand.class,
             CheckCommand.class
         },
         description = "Measures and attacks registries that it starts as processes on this machine.")

@@ -113,6 +113,12 @@ public final class RegistryCluster implements AutoCloseable {
         return this;
     }
 
+    /** Has one node serve DNS too; before it starts. */
+    public RegistryCluster withDns(String node, int port) {
+        sections.add(id -> id.equals(node) ? "dns:\n  enabled: true\n  port: " + port + '\n' : "");
+        return this;
+    }
+
     public int httpPort(String id) {
         return Objects.requireNonNull(httpPorts.get(id), "the node has no HTTP");
     }

@@ -1,0 +1,119 @@
+package io.serviceregistry.bench.dns;
+
+import io.serviceregistry.bench.cluster.FreePorts;
+import io.serviceregistry.bench.cluster.NodeJava;
+import io.serviceregistry.bench.cluster.ProcessCpu;
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.cluster.RunDirectory;
+import io.serviceregistry.bench.report.Environment;
+import io.serviceregistry.bench.report.Table;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.RegistryClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code registry-bench dns}: what questions cost one node, and how soon it answers. */
+@Command(
+        name = "dns",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Starts three nodes, and asks one by UDP for the A and SRV records of services with ten instances each.",
+            "Load and nodes share the machine. Latencies count from when a question was due. Fails if an answer is wrong."
+        })
+public final class DnsCommand implements Callable<Integer> {
+    private static final String NODE = "n1";
+    private static final int INSTANCES = 10;
+    private static final int IN_FLIGHT = 250;
+
+    @Option(names = "--rate", defaultValue = "20000", description = "Questions a second (${DEFAULT-VALUE}).")
+    private int rate;
+
+    @Option(names = "--services", defaultValue = "1000", description = "Asked for in turn (${DEFAULT-VALUE}).")
+    private int services;
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "20",
+            description = "Measured, after as many of warm-up (${DEFAULT-VALUE}).")
+    private int seconds;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() throws IOException {
+        if (rate < 1 || services < 1 || seconds < 1) {
+            throw new ParameterException(spec.commandLine(), "--rate, --services and --seconds must be 1 or more");
+        }
+        Path checkout = RunDirectory.checkout();
+        RunDirectory run = RunDirectory.create(RunDirectory.inTarget(checkout));
+        Path data = run.path().resolve("registry");
+        NodeJava java = NodeJava.ofCheckout(checkout).withFlags(List.of("-Xms1g", "-Xmx1g", "-XX:+UseG1GC"));
+        InetSocketAddress door = new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), FreePorts.find(1).get(0));
+        DnsLoad.Result result;
+        try (RegistryCluster cluster = new RegistryCluster(3, data, java, "").withDns(NODE, door.getPort())) {
+            cluster.start();
+            DnsLoad load = new DnsLoad(door, register(cluster), INSTANCES);
+            var unused = load.run(rate, seconds);
+            long pid = cluster.process(NODE).pid();
+            long beforeMicros = ProcessCpu.micros(pid);
+            result = load.run(rate, seconds);
+            Table table = table(result, ProcessCpu.micros(pid) - beforeMicros);
+            spec.commandLine()
+                    .getOut()
+                    .append(Environment.ofMachine(checkout, run.path()).text())
+                    .append(table.toString())
+                    .flush();
+        }
+        run.delete(data);
+        return result.wrong() == 0 && result.right() > 0 ? 0 : 1;
+    }
+
+    private List<String> register(RegistryCluster cluster) {
+        List<String> names =
+                IntStream.range(0, services).mapToObj(i -> "service-" + i).toList();
+        try (RegistryClient client =
+                cluster.client().callDeadline(Duration.ofMinutes(1)).build()) {
+            Queue<CompletableFuture<?>> underWay = new ArrayDeque<>();
+            for (int i = 0; i < services * INSTANCES; i++) {
+                String endpoint = "http://10.0.0." + (1 + i % INSTANCES);
+                underWay.add(client.async()
+                        .register(InstanceSpec.of(names.get(i / INSTANCES), "i-" + i, endpoint)
+                                .withLease(LeasePolicy.withoutTtl())));
+                if (underWay.size() > IN_FLIGHT) {
+                    underWay.remove().join();
+                }
+            }
+            underWay.forEach(CompletableFuture::join);
+        }
+        return names;
+    }
+
+    private Table table(DnsLoad.Result result, long cpuMicros) {
+        Table table = new Table("measure", "unit", "figure");
+        table.row("right answers", "1/s", Table.number(result.right() / (double) seconds));
+        table.row("wrong answers", "", Long.toString(result.wrong()));
+        table.row("lost questions", "", Long.toString(result.asked() - result.right() - result.wrong()));
+        result.latency().addTo(table);
+        table.row("CPU of the node", "cores", Table.number(cpuMicros / 1e6 / seconds));
+        table.row("CPU of the node for a question", "us", Table.number(cpuMicros / (double) result.asked()));
+        return table;
+    }
+}

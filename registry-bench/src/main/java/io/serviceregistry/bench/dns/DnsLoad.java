@@ -1,0 +1,95 @@
+package io.serviceregistry.bench.dns;
+
+import io.serviceregistry.bench.report.Latency;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/**
+ * Questions by UDP at a fixed rate, A and SRV in turn. Latency counts from the time at which a question was due, so a sender that is held
+ * up hides nothing. One thread sends and receives.
+ */
+final class DnsLoad {
+    private static final long SECOND_NANOS = 1_000_000_000;
+    private static final int IDS = 1 << 16;
+    private static final short A = 1;
+    private static final short SRV = 33;
+
+    /** An authoritative answer without an error, not cut. */
+    private static final int GOOD_FLAGS = 0x8400;
+
+    /** Between two looks at the socket, and so part of each latency; spinning would take a processor from the nodes. */
+    private static final long PAUSE_NANOS = 50_000;
+
+    /** What came of a run; the questions that are neither right nor wrong were lost. */
+    record Result(long asked, long right, long wrong, Latency latency) {}
+
+    private final InetSocketAddress node;
+    private final List<ByteBuffer> questions;
+    private final int records;
+
+    /** A right answer has so many {@code records}. */
+    DnsLoad(InetSocketAddress node, List<String> services, int records) {
+        this.node = node;
+        this.questions = services.stream()
+                .flatMap(service -> Stream.of(question(service, A), question(service, SRV)))
+                .toList();
+        this.records = records;
+    }
+
+    Result run(int rate, int seconds) throws IOException {
+        try (DatagramChannel socket = DatagramChannel.open()) {
+            socket.setOption(StandardSocketOptions.SO_RCVBUF, 4 << 20)
+                    .connect(node)
+                    .configureBlocking(false);
+            ByteBuffer answer = ByteBuffer.allocateDirect(2_048);
+            Latency latency = new Latency("answered");
+            long[] dueNanos = new long[IDS];
+            long total = (long) rate * seconds;
+            long asked = 0;
+            long right = 0;
+            long wrong = 0;
+            long beganNanos = System.nanoTime();
+            while (right + wrong < total && System.nanoTime() - beganNanos < (seconds + 1) * SECOND_NANOS) {
+                long nextNanos = beganNanos + asked * SECOND_NANOS / rate;
+                if (socket.read(answer.clear()) > 0) {
+                    latency.took(System.nanoTime() - dueNanos[answer.getChar(0)]);
+                    if (answer.getChar(2) == GOOD_FLAGS && answer.getChar(6) == records) {
+                        right++;
+                    } else {
+                        wrong++;
+                    }
+                } else if (asked < total && System.nanoTime() - nextNanos >= 0) {
+                    dueNanos[(int) (asked % IDS)] = nextNanos;
+                    socket.write(questions
+                            .get((int) (asked % questions.size()))
+                            .rewind()
+                            .putShort(0, (short) asked));
+                    asked++;
+                } else {
+                    LockSupport.parkNanos(PAUSE_NANOS);
+                }
+            }
+            return new Result(asked, right, wrong, latency);
+        }
+    }
+
+    /** With EDNS, for answers of up to 1232 bytes. */
+    private static ByteBuffer question(String service, short type) {
+        ByteBuffer out = ByteBuffer.allocate(128).put(HexFormat.of().parseHex("000000000001000000000001"));
+        for (String label : List.of(service, "service", "consul", "")) {
+            out.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
+        }
+        return out.putShort(type)
+                .putShort((short) 1)
+                .put(HexFormat.of().parseHex("00002904d0000000000000"))
+                .flip();
+    }
+}
