@@ -20,6 +20,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,12 +36,12 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts three nodes, and asks one by UDP for the A and SRV records of services with ten instances each.",
+            "Starts three nodes, and asks one by UDP for the A and SRV records of services.",
             "Load and nodes share the machine. Latencies count from when a question was due. Fails if an answer is wrong."
         })
 public final class DnsCommand implements Callable<Integer> {
     private static final String NODE = "n1";
-    private static final int INSTANCES = 10;
+
     private static final int IN_FLIGHT = 250;
 
     @Option(names = "--rate", defaultValue = "20000", description = "Questions a second (${DEFAULT-VALUE}).")
@@ -46,6 +49,12 @@ public final class DnsCommand implements Callable<Integer> {
 
     @Option(names = "--services", defaultValue = "1000", description = "Asked for in turn (${DEFAULT-VALUE}).")
     private int services;
+
+    @Option(names = "--instances", defaultValue = "10", description = "Of each service (${DEFAULT-VALUE}).")
+    private int instances;
+
+    @Option(names = "--changes", description = "Of the first service meanwhile, a second (none).")
+    private int changes;
 
     @Option(
             names = "--seconds",
@@ -58,8 +67,9 @@ public final class DnsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (rate < 1 || services < 1 || seconds < 1) {
-            throw new ParameterException(spec.commandLine(), "--rate, --services and --seconds must be 1 or more");
+        if (rate < 1 || services < 1 || instances < 1 || seconds < 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "--rate, --services, --instances and --seconds must be 1 or more");
         }
         Path checkout = RunDirectory.checkout();
         RunDirectory run = RunDirectory.create(RunDirectory.inTarget(checkout));
@@ -68,9 +78,15 @@ public final class DnsCommand implements Callable<Integer> {
         InetSocketAddress door = new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), FreePorts.find(1).get(0));
         DnsLoad.Result result;
-        try (RegistryCluster cluster = new RegistryCluster(3, data, java, "").withDns(NODE, door.getPort())) {
+        ScheduledExecutorService changer = Executors.newSingleThreadScheduledExecutor();
+        try (RegistryCluster cluster = new RegistryCluster(3, data, java, "").withDns(NODE, door.getPort());
+                RegistryClient client =
+                        cluster.client().callDeadline(Duration.ofMinutes(1)).build()) {
             cluster.start();
-            DnsLoad load = new DnsLoad(door, register(cluster), INSTANCES);
+            DnsLoad load = new DnsLoad(door, register(client), instances);
+            if (changes > 0) {
+                change(client, changer);
+            }
             var unused = load.run(rate, seconds);
             long pid = cluster.process(NODE).pid();
             long beforeMicros = ProcessCpu.micros(pid);
@@ -81,29 +97,39 @@ public final class DnsCommand implements Callable<Integer> {
                     .append(Environment.ofMachine(checkout, run.path()).text())
                     .append(table.toString())
                     .flush();
+        } finally {
+            changer.shutdownNow();
         }
         run.delete(data);
         return result.wrong() == 0 && result.right() > 0 ? 0 : 1;
     }
 
-    private List<String> register(RegistryCluster cluster) {
-        List<String> names =
-                IntStream.range(0, services).mapToObj(i -> "service-" + i).toList();
-        try (RegistryClient client =
-                cluster.client().callDeadline(Duration.ofMinutes(1)).build()) {
-            Queue<CompletableFuture<?>> underWay = new ArrayDeque<>();
-            for (int i = 0; i < services * INSTANCES; i++) {
-                String endpoint = "http://10.0.0." + (1 + i % INSTANCES);
-                underWay.add(client.async()
-                        .register(InstanceSpec.of(names.get(i / INSTANCES), "i-" + i, endpoint)
-                                .withLease(LeasePolicy.withoutTtl())));
-                if (underWay.size() > IN_FLIGHT) {
-                    underWay.remove().join();
-                }
+    private List<String> register(RegistryClient client) {
+        Queue<CompletableFuture<?>> underWay = new ArrayDeque<>();
+        for (int i = 0; i < services * instances; i++) {
+            underWay.add(client.async().register(instance(i / instances, i % instances)));
+            if (underWay.size() > IN_FLIGHT) {
+                underWay.remove().join();
             }
-            underWay.forEach(CompletableFuture::join);
         }
-        return names;
+        underWay.forEach(CompletableFuture::join);
+        return IntStream.range(0, services).mapToObj(i -> "service-" + i).toList();
+    }
+
+    /** Each registration replaces the one before. */
+    private void change(RegistryClient client, ScheduledExecutorService thread) {
+        var unused = thread.scheduleAtFixedRate(
+                () -> {
+                    var unusedAnswer = client.async().register(instance(0, 0));
+                },
+                0,
+                1_000_000_000 / changes,
+                TimeUnit.NANOSECONDS);
+    }
+
+    private static InstanceSpec instance(int service, int number) {
+        String endpoint = "http://10." + (number >> 16) + '.' + ((number >> 8) & 0xFF) + '.' + (number & 0xFF);
+        return InstanceSpec.of("service-" + service, "i-" + number, endpoint).withLease(LeasePolicy.withoutTtl());
     }
 
     private Table table(DnsLoad.Result result, long cpuMicros) {

@@ -25,6 +25,8 @@ final class DnsLoad {
     /** An authoritative answer without an error, not cut. */
     private static final int GOOD_FLAGS = 0x8400;
 
+    private static final int TRUNCATED = 0x0200;
+
     /** Between two looks at the socket, and so part of each latency; spinning would take a processor from the nodes. */
     private static final long PAUSE_NANOS = 50_000;
 
@@ -35,7 +37,7 @@ final class DnsLoad {
     private final List<ByteBuffer> questions;
     private final int records;
 
-    /** A right answer has so many {@code records}. */
+    /** A right answer has so many {@code records}, or says that it was cut. */
     DnsLoad(InetSocketAddress node, List<String> services, int records) {
         this.node = node;
         this.questions = services.stream()
@@ -61,7 +63,7 @@ final class DnsLoad {
                 long nextNanos = beganNanos + asked * SECOND_NANOS / rate;
                 if (socket.read(answer.clear()) > 0) {
                     latency.took(System.nanoTime() - dueNanos[answer.getChar(0)]);
-                    if (answer.getChar(2) == GOOD_FLAGS && answer.getChar(6) == records) {
+                    if (answer.getChar(2) == (answer.getChar(6) == records ? GOOD_FLAGS : GOOD_FLAGS | TRUNCATED)) {
                         right++;
                     } else {
                         wrong++;

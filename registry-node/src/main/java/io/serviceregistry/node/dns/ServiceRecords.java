@@ -1,19 +1,14 @@
 package io.serviceregistry.node.dns;
 
 import io.serviceregistry.node.config.DnsConfig;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.ServiceView;
 import io.serviceregistry.node.service.ReadView;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,12 +20,8 @@ final class ServiceRecords {
     /** Instances and tags of the kept services, twice the default size of a registry; the service asked for least recently goes. */
     private static final int MAX_KEPT = 200_000;
 
-    private static final String ANY_TAG = "";
-
-    private record Kept(ServiceView service, Map<String, Records> byTag, int size) {}
-
     private final DnsConfig config;
-    private final Map<ServiceKey, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<ServiceKey, ListedService> kept = new LinkedHashMap<>(16, 0.75f, true);
     private long keptSize;
 
     ServiceRecords(DnsConfig config) {
@@ -42,7 +33,7 @@ final class ServiceRecords {
         for (Subject reading : readings(subject)) {
             Optional<ServiceKey> service = Spellings.find(from, key(reading));
             if (service.isPresent()) {
-                return Optional.ofNullable(byTag(from.view(), service.get()).get(reading.tag()));
+                return listed(from.view(), service.get()).find(reading.tag());
             }
         }
         return Optional.empty();
@@ -72,48 +63,20 @@ final class ServiceRecords {
         return new ServiceKey(config.door().namespace(), reading.name());
     }
 
-    private Map<String, Records> byTag(CatalogView view, ServiceKey key) {
+    private ListedService listed(CatalogView view, ServiceKey key) {
         ServiceView service = view.service(key).orElseThrow();
-        Kept former = kept.get(key);
-        if (former != null && former.service().isMadeOfTheSameAs(service)) {
-            return former.byTag();
+        ListedService former = kept.get(key);
+        if (former != null && former.shows(service)) {
+            return former;
         }
-        Kept made = make(service);
+        ListedService made = new ListedService(service, config, former);
         kept.put(key, made);
         keptSize += made.size() - (former == null ? 0 : former.size());
-        Iterator<Kept> oldest = kept.values().iterator();
+        Iterator<ListedService> oldest = kept.values().iterator();
         while (keptSize > MAX_KEPT && kept.size() > 1) {
             keptSize -= oldest.next().size();
             oldest.remove();
         }
-        return made.byTag();
-    }
-
-    private Kept make(ServiceView service) {
-        Map<String, List<Target>> targets = new HashMap<>();
-        int size = 0;
-        for (InstanceView instance : service.instances()) {
-            InstanceSpec spec = instance.instance().spec();
-            size += 1 + spec.tags().size();
-            Optional<Target> target = isListed(instance) ? Target.of(spec) : Optional.empty();
-            if (target.isPresent()) {
-                targets.computeIfAbsent(ANY_TAG, first -> new ArrayList<>()).add(target.get());
-                for (String tag : spec.tags()) {
-                    targets.computeIfAbsent(tag.toLowerCase(Locale.ROOT), first -> new ArrayList<>())
-                            .add(target.get());
-                }
-            }
-        }
-        Map<String, Records> byTag = new HashMap<>();
-        targets.forEach((tag, tagged) -> byTag.put(tag, Records.of(tagged, config.weightScale())));
-        return new Kept(service, byTag, size);
-    }
-
-    /** By the checks, since the status of a held instance is LAPSED whatever they say. */
-    private boolean isListed(InstanceView instance) {
-        return instance.answersAsHealthy()
-                && (!config.onlyPassing()
-                        || instance.instance().spec().checks().stream()
-                                .allMatch(check -> check.status() == CheckStatus.PASSING));
+        return made;
     }
 }
