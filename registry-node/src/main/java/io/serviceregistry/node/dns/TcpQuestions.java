@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
@@ -15,21 +16,27 @@ import io.serviceregistry.node.connection.Seat;
 import io.serviceregistry.node.door.Entrance;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Answers the questions of one connection, in their order (RFC 7766). Nothing more is read until the socket has taken all answers, so a
- * connection holds one answer and one read's questions. It ends when no answer has gone out for the time of a request: that is the
- * silent, the slow writer and the slow reader alike.
+ * Answers the questions of one connection, one a turn; those that wait for the leader are overtaken (RFC 7766, 6.2.1.1). Nothing more is
+ * read while questions are queued or the socket takes no answers. The connection ends when no answer has gone out for the time of a
+ * request: that is the silent, the slow writer and the slow reader alike.
  */
 final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
+    /** Each may come to an answer of 64 KiB. */
+    private static final int MAX_UNDER_WAY = 16;
+
     private final SocketChannel connection;
     private final InetAddress sender;
     private final Seat seat;
     private final Responder responder;
     private final Queue<byte[]> questions = new ArrayDeque<>();
-    private boolean answering;
+    private int underWay;
+    private boolean turnIsPlanned;
 
     private TcpQuestions(SocketChannel connection, Responder responder) {
         this.connection = connection;
@@ -43,6 +50,7 @@ final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
         connection
                 .config()
                 .setAutoRead(false)
+                .setAllowHalfClosure(true)
                 .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(Question.MAX_BYTES));
         connection
                 .pipeline()
@@ -64,15 +72,15 @@ final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
     protected void channelRead0(ChannelHandlerContext ctx, ByteBuf message) {
         seat.greeted(false);
         questions.add(ByteBufUtil.getBytes(message));
-        if (!answering) {
-            next();
-        }
+        planTurn();
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof IdleStateEvent) {
             close();
+        } else if (event instanceof ChannelInputShutdownEvent) {
+            planTurn();
         }
     }
 
@@ -81,22 +89,38 @@ final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
         close();
     }
 
-    private void next() {
-        byte[] question = questions.poll();
-        answering = question != null;
-        if (question == null) {
-            connection.read();
-        } else if (seat.findRefusal().isPresent()) {
-            close();
-        } else {
-            responder
-                    .answer(question, sender, false)
-                    .ifPresentOrElse(
-                            answer -> {
-                                var unused = answer.thenAccept(this::send);
-                            },
-                            this::close);
+    /** Scheduled, as Netty would run a plain task before it looks at any socket again. */
+    private void planTurn() {
+        if (!turnIsPlanned) {
+            turnIsPlanned = true;
+            var unused = connection.eventLoop().schedule(this::next, 0, TimeUnit.NANOSECONDS);
         }
+    }
+
+    private void next() {
+        turnIsPlanned = false;
+        if (underWay == MAX_UNDER_WAY || !connection.isWritable()) {
+            return; // until an answer has gone out
+        }
+        if (!questions.isEmpty()) {
+            begin(questions.remove());
+        } else if (!connection.isInputShutdown()) {
+            connection.read();
+        } else if (underWay == 0) {
+            close();
+        }
+    }
+
+    private void begin(byte[] question) {
+        Optional<CompletableFuture<byte[]>> answer =
+                seat.findRefusal().isPresent() ? Optional.empty() : responder.answer(question, sender, false);
+        if (answer.isEmpty()) {
+            close();
+            return;
+        }
+        underWay++;
+        var unused = answer.get().thenAccept(this::send);
+        planTurn();
     }
 
     private void send(byte[] answer) {
@@ -108,8 +132,8 @@ final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
         var unused = connection.writeAndFlush(Unpooled.wrappedBuffer(answer)).addListener(written -> {
             seat.release(answer.length);
             if (written.isSuccess()) {
-                // Scheduled, as Netty would run a plain task before it looks at any socket again.
-                var unusedTurn = connection.eventLoop().schedule(this::next, 0, TimeUnit.NANOSECONDS);
+                underWay--;
+                planTurn();
             } else {
                 close();
             }

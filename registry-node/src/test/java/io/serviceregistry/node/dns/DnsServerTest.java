@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.connection.PortLimits;
 import io.serviceregistry.node.connection.Rooms;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.dns.Messages.Answer;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.door.PortInUseException;
@@ -25,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +93,23 @@ class DnsServerTest {
             assertThat(answer.data())
                     .hasSizeGreaterThan(850)
                     .zipSatisfy(answer.additional(), (srv, a) -> assertThat(a).startsWith(srv.split(" ", -1)[3]));
+        }
+    }
+
+    @Test
+    void questionThatWaitsForTheLeaderIsOvertaken() throws Exception {
+        zone.registerMany("orders", 1);
+        CompletableFuture<CatalogView> confirmed = new CompletableFuture<>();
+        zone.barrier = budget -> confirmed;
+        start(PATIENCE);
+        try (Socket client = connect()) {
+            send(client, Messages.question("A", "absent.service.consul"));
+            send(client, ORDERS);
+            client.shutdownOutput();
+
+            assertThat(receive(client).answers()).hasSize(1);
+            confirmed.complete(zone.catchUp());
+            assertThat(receive(client).code()).isEqualTo("NXDOMAIN");
         }
     }
 
