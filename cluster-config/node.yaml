@@ -213,7 +213,8 @@ dns:
   enabled: false
   port: 8600                    # 1..65535
   namespace: default
-  # Names are SERVICE.service.DOMAIN. Up to 8, with commas between them.
+  # Names are SERVICE.service.DOMAIN. Up to 8, with commas between them. A resolver before the nodes must forward whole names, without
+  # strict QNAME minimisation: api.service.consul is NXDOMAIN even where shop.api.service.consul exists.
   domain: consul
   # How long resolvers may keep an answer, also NXDOMAIN; in whole seconds.
   ttl: 0s                       # 0s..1h

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of Consul's nodes: a node is where its first instance is, and its instances have ids of the form {@code NODE/ID}.
+ * The addresses of Consul's nodes, whose instances have ids of the form {@code NODE/ID}. A node is at the address that it is named after,
+ * or else where its oldest living instance is: anybody may choose such an id, and a newcomer is not to take the name.
  *
  * <p>The catalog has no order by node, so an index says where to look, and the view of the question says what is there. The index is made
  * on another thread, for all questions that it has failed meanwhile; where nobody asks for nodes there is none. Confined to the door's
@@ -47,9 +48,10 @@ final class NodeRecords {
         return index.byNode().getOrDefault(node, List.of()).stream()
                 .filter(key -> from.rights().show(key.service()))
                 .flatMap(key -> from.view().find(key).stream())
+                .filter(instance -> instance.held() || !instance.instance().lapsed())
                 .flatMap(instance -> Target.of(instance.instance().spec()).stream())
                 .findFirst()
-                .map(target -> Records.of(target.host()));
+                .map(target -> Records.of(Host.of(node).filter(Host::isAddress).orElse(target.host())));
     }
 
     /** Completes on the door's thread, once the index is as new as a view. */
@@ -74,7 +76,7 @@ final class NodeRecords {
 
     private Index make(ReadView from) {
         Map<String, List<InstanceKey>> byNode = new HashMap<>();
-        for (InstanceKey key : from.view().instanceKeys(namespace)) {
+        for (InstanceKey key : from.view().keysByAge(namespace)) {
             String id = key.instanceId();
             int slash = id.indexOf('/');
             if (slash > 0) {

@@ -154,10 +154,9 @@ final class Reply {
     }
 
     private void body(ByteBuffer to, RecordType type, Runnable data) {
-        to.putShort(type.number())
-                .putShort(Question.INTERNET)
-                .putInt(ttlSeconds())
-                .putShort((short) 0);
+        // A resolver that kept an alias would follow it for SRV too.
+        int ttl = type == RecordType.CNAME ? 0 : ttlSeconds();
+        to.putShort(type.number()).putShort(Question.INTERNET).putInt(ttl).putShort((short) 0);
         int begin = to.position();
         data.run();
         to.putShort(begin - Short.BYTES, (short) (to.position() - begin));

@@ -37,7 +37,9 @@ final class Zone {
         }
         if (type == RecordType.SRV) {
             some(records.targets(), reply.tooMany()).forEach(target -> reply.target(target, domain));
-        } else if (type == RecordType.A || type == RecordType.AAAA) {
+        } else if (type == RecordType.A
+                || type == RecordType.AAAA
+                || (type == RecordType.CNAME && !records.hasAddress())) {
             // A name has addresses or one alias, never both.
             (records.hasAddress()
                             ? some(records.hosts(type), reply.tooMany())

@@ -69,7 +69,8 @@ class AnswersTest {
     void serviceOfHostNamesAloneIsAnAliasOfOne() {
         zone.register("orders", "a.example", "b.example");
 
-        assertThat(zone.ask("A", ORDERS).answers()).singleElement().asString().matches(".* CNAME [ab].example.");
+        assertThat(zone.ask("A", ORDERS).answers()).singleElement().asString().matches(".* 0 CNAME [ab].example.");
+        assertThat(zone.ask("CNAME", ORDERS).answers()).hasSize(1);
     }
 
     @Test

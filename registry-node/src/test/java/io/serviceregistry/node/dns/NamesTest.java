@@ -81,6 +81,16 @@ class NamesTest {
     }
 
     @Test
+    void newcomerDoesNotTakeTheNameOfANode() {
+        zone.register(instance("orders", "db/o", "10.0.0.1"));
+        zone.register(instance("aaa", "db/x", "10.0.0.2"));
+        zone.register(instance("aaa", "10.0.0.3/x", "10.0.0.2"));
+
+        assertThat(zone.ask("A", "db.node.consul").data()).containsExactly("10.0.0.1");
+        assertThat(zone.ask("A", "10.0.0.3.node.consul").data()).containsExactly("10.0.0.3");
+    }
+
+    @Test
     void otherNamespacesAreNotSeen() {
         zone.register(
                 instance("orders", "o", "10.0.0.1").key(new InstanceKey(new ServiceKey("shop", "Orders"), "web/o")));

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.view;
 
+import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.Lease;
@@ -8,6 +9,7 @@ import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -65,11 +67,12 @@ public record CatalogView(StateImage image) {
                 && next.service().startsWith(beginning.service());
     }
 
-    /** Of all instances of a namespace, in their order. */
-    public List<InstanceKey> instanceKeys(String namespace) {
+    /** Of all instances of a namespace, the oldest registration first. */
+    public List<InstanceKey> keysByAge(String namespace) {
         return services(namespace, "", Integer.MAX_VALUE).stream()
                 .flatMap(service -> service.instances().values().stream())
-                .map(instance -> instance.key())
+                .sorted(Comparator.comparingLong(Instance::leaseId))
+                .map(Instance::key)
                 .toList();
     }
 
