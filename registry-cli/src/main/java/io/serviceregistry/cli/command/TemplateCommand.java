@@ -85,13 +85,14 @@ final class TemplateCommand implements Callable<Integer> {
             description = "Write when nothing has changed for so long, or after five times that; default: 1s.")
     private Duration quiet = Duration.ofSeconds(1);
 
-    @Option(names = "--once", description = "Write, reload if a file has changed, and end.")
+    @Option(names = "--once", description = "Write, reload, and end.")
     private boolean once;
 
     @Mixin
     private NamespaceOption namespace = new NamespaceOption();
 
-    private boolean owesReload;
+    /** At first too: an earlier run may have written the files and failed to reload. */
+    private boolean owesReload = true;
 
     TemplateCommand(Session session) {
         this.session = session;
@@ -134,7 +135,6 @@ final class TemplateCommand implements Callable<Integer> {
         Clock clock = session.clock();
         QuietPeriod<Map<Path, String>> period = new QuietPeriod<>(quiet);
         WatchCondition condition = new WatchCondition(clock);
-        owesReload = true; // an earlier run may have ended between writing and reloading
         while (true) {
             report(views, condition);
             Optional<Map<Path, String>> texts = rendering.findTexts();

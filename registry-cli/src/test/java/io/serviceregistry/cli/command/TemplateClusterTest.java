@@ -40,7 +40,7 @@ class TemplateClusterTest {
                         .callDeadline(PATIENCE)
                         .build()) {
             register(client, "p1");
-            assertOnceReloadsOnlyAfterAChange(registry.address());
+            assertOnceMakesUpForAReloadThatHung(registry.address());
 
             try (RunningCommand template = template(
                     registry.address(),
@@ -64,14 +64,16 @@ class TemplateClusterTest {
         assertThat(folder.resolve("out")).hasContent("p1\np2");
     }
 
-    private void assertOnceReloadsOnlyAfterAChange(String address) {
+    private void assertOnceMakesUpForAReloadThatHung(String address) {
         String[] hanging = {"--once", "--timeout=1m", "--reload=exec sleep 600", "--reload-timeout=10ms"};
         RunningCommand first = template(address, "out", hanging);
         assertThat(first.awaitEnd()).isEqualTo(1);
         assertThat(first.printed().err()).contains("was killed");
         assertThat(folder.resolve("out")).content().isEqualTo("p1\r\n");
 
-        assertThat(template(address, "out", hanging).awaitEnd()).isZero();
+        RunningCommand second = template(address, "out", "--once", "--timeout=1m", "--reload=true");
+        assertThat(second.awaitEnd()).isZero();
+        assertThat(second.printed().out()).isEqualToIgnoringNewLines("reloaded");
     }
 
     @Test
