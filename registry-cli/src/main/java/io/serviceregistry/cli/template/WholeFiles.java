@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -53,8 +55,8 @@ public final class WholeFiles {
         Path unfinished = file.resolveSibling("." + UUID.randomUUID() + ".unfinished");
         staged.put(unfinished, file);
         if (exists) {
-            Files.copy(
-                    file, unfinished, StandardCopyOption.COPY_ATTRIBUTES); // for its mode, and where allowed its owner
+            Files.copy(file, unfinished, StandardCopyOption.COPY_ATTRIBUTES); // for its owner, where that is allowed
+            Files.setPosixFilePermissions(unfinished, Set.of(PosixFilePermission.OWNER_WRITE));
         }
         Files.write(
                 unfinished,
@@ -62,5 +64,8 @@ public final class WholeFiles {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.SYNC);
+        if (exists) {
+            Files.setPosixFilePermissions(unfinished, Files.getPosixFilePermissions(file));
+        }
     }
 }

@@ -20,7 +20,7 @@ class WholeFilesTest {
     @Test
     void readerKeepsTheOldTextAndTheFileItsModeAndItsLink() throws IOException {
         Path file = Files.writeString(folder.resolve("a"), "the old one");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r-----"));
         Path link = Files.createSymbolicLink(folder.resolve("link"), file);
 
         try (InputStream reader = Files.newInputStream(file)) {
@@ -30,7 +30,7 @@ class WholeFilesTest {
 
         assertThat(link).isSymbolicLink().hasContent("new");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                .isEqualTo("rw-r-----");
+                .isEqualTo("r--r-----");
     }
 
     @Test
