@@ -453,7 +453,14 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule doorsCallUseCases = noClasses()
             .that()
-            .resideInAnyPackage(NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..", NODE + "consul..", NODE + "dns..", NODE + "eureka..")
+            .resideInAnyPackage(
+                    NODE + "door..",
+                    NODE + "rpc..",
+                    NODE + "peer..",
+                    NODE + "http..",
+                    NODE + "consul..",
+                    NODE + "dns..",
+                    NODE + "eureka..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(NODE + "boot..", NODE + "core.state..", NODE + "lease..", NODE + "raft..")
