@@ -3,6 +3,7 @@ package io.serviceregistry.node.dns;
 import io.netty.bootstrap.AbstractBootstrap;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -68,11 +69,12 @@ public final class DnsServer implements Door {
         EventLoopGroup own = new NioEventLoopGroup(1, new DefaultThreadFactory("dns", true));
         thread = own;
         Responder responder = responderOn.apply(own);
-        bind(new Bootstrap()
+        Bootstrap udp = new Bootstrap()
                 .group(own)
                 .channel(NioDatagramChannel.class)
                 .option(ChannelOption.SO_RCVBUF, RECEIVE_BYTES)
-                .handler(new UdpQuestions(responder)));
+                .handler(new UdpQuestions(responder));
+        keepOpen(bind(udp), udp, own);
         bind(new ServerBootstrap()
                 .group(own)
                 .channel(NioServerSocketChannel.class)
@@ -85,13 +87,24 @@ public final class DnsServer implements Door {
                 }));
     }
 
-    private void bind(AbstractBootstrap<?, ?> socket) throws PortInUseException, IOException {
+    /** Netty closes a socket for good after a read that found no memory. A bind that fails closes it too, and so is repeated. */
+    private void keepOpen(Channel socket, Bootstrap udp, EventLoopGroup own) {
+        var unused = socket.closeFuture().addListener(closed -> {
+            if (!own.isShuttingDown()) {
+                var unusedTask = own.schedule(
+                        () -> keepOpen(udp.bind(listener.address()).channel(), udp, own), 1, TimeUnit.SECONDS);
+            }
+        });
+    }
+
+    private Channel bind(AbstractBootstrap<?, ?> socket) throws PortInUseException, IOException {
+        ChannelFuture bound = socket.bind(listener.address()).awaitUninterruptibly();
         listener.listen(() -> {
-            ChannelFuture bound = socket.bind(listener.address()).awaitUninterruptibly();
             if (!bound.isSuccess()) {
                 throw new IOException(bound.cause());
             }
         });
+        return bound.channel();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.serviceregistry.node.dns;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
@@ -10,10 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers datagrams. While the network takes no answers, questions are dropped, and their senders ask again. */
+@ChannelHandler.Sharable
 final class UdpQuestions extends SimpleChannelInboundHandler<DatagramPacket> {
     private static final Logger LOG = LoggerFactory.getLogger(UdpQuestions.class);
 
     private final Responder responder;
+    private boolean hasWarned;
 
     UdpQuestions(Responder responder) {
         this.responder = responder;
@@ -41,6 +44,9 @@ final class UdpQuestions extends SimpleChannelInboundHandler<DatagramPacket> {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         responder.dropped();
-        LOG.debug("A datagram was lost", cause);
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn("A datagram of DNS was lost; further ones are only counted", cause);
+        }
     }
 }
