@@ -29,6 +29,8 @@ public final class FileTemplate {
             .escapeHTML(false)
             .strictSections(true)
             .nullValue(InstanceValues.BLANK)
+            // {{.}} of a whole instance or endpoint has no text.
+            .withFormatter(value -> value instanceof Map ? InstanceValues.BLANK : value.toString())
             .withCollector(
                     new BasicCollector() { // maps and lists; the default one calls methods by reflection
                         @Override

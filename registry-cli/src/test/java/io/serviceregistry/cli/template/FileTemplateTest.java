@@ -72,6 +72,7 @@ class FileTemplateTest {
                         "{{zone}} {{meta.v}} {{^meta.v}}a{{/meta.v}}{{^tag.t}}b{{/tag.t}}{{^endpoint.e}}c{{/endpoint.e}}",
                         P1))
                 .isEqualTo("_ _ abc");
+        assertThat(each("{{.}}", P1)).isEqualTo("_");
     }
 
     @Test
