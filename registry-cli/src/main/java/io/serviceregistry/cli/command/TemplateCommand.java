@@ -163,7 +163,7 @@ final class TemplateCommand implements Callable<Integer> {
         condition.line(state).ifPresent(this::notice);
     }
 
-    private void publish(Map<Path, String> texts) throws InterruptedException {
+    private void publish(Map<Path, String> texts) {
         WholeFiles.write(texts, file -> {
             owesReload = true;
             session.answer(

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record Reload(String command, Duration timeout, Optional<String> locale) {
     /** Runs it to its end, with all that it prints on standard error; throws a {@link CliException} unless it ends well. */
-    public void run() throws InterruptedException {
+    public void run() {
         ProcessBuilder shell = new ProcessBuilder("sh", "-c", "exec </dev/null >&2; " + command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         shell.environment().remove("LC_ALL");
@@ -26,7 +26,11 @@ public record Reload(String command, Duration timeout, Optional<String> locale) 
         } catch (IOException e) {
             throw failed("cannot be run: " + e.getMessage());
         }
-        if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        // Not to be interrupted: nobody would see to the end of the shell.
+        process.onExit()
+                .completeOnTimeout(process, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (process.isAlive()) {
             List<ProcessHandle> children = process.descendants().toList();
             process.destroyForcibly();
             children.forEach(ProcessHandle::destroyForcibly);
