@@ -96,7 +96,8 @@ public final class Model {
             case REGISTER ->
                 Checks.levelOf(
                         command.getRegister().getSpec().getChecksList(),
-                        command.getRegister().getSpec().hasOrigin());
+                        command.getRegister().getSpec().hasOrigin()
+                                || command.getRegister().getExpectedRevision() != 0);
             case UPDATE ->
                 Checks.levelOf(
                         command.getUpdate().getChecks().getChecksList(),

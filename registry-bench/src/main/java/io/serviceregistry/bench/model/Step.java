@@ -178,6 +178,10 @@ final class Step {
     }
 
     private static Optional<Outcome> refuseOver(InstanceRecord former, RegisterInstance command) {
+        long present = former.getModifiedRevision();
+        if (command.getExpectedRevision() != 0 && command.getExpectedRevision() != present) {
+            return Optional.of(Refusals.refused(ErrorReason.ERROR_REASON_REVISION_MISMATCH, present));
+        }
         if (command.getIfAbsent()) {
             return Optional.of(Refusals.refused(ErrorReason.ERROR_REASON_INSTANCE_EXISTS, former.getLeaseId()));
         }
@@ -187,6 +191,9 @@ final class Step {
     }
 
     private Optional<Outcome> refuseNew(ServiceName service, RegisterInstance command) {
+        if (command.getExpectedRevision() != 0) {
+            return Optional.of(Refusals.refused(ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND));
+        }
         if (command.hasPreviousLeaseId() && state.replaced.containsKey(command.getPreviousLeaseId())) {
             return Optional.of(Refusals.refused(ErrorReason.ERROR_REASON_LEASE_REPLACED));
         }

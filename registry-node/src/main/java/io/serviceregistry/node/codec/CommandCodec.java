@@ -137,7 +137,8 @@ public final class CommandCodec {
             case PREVIOUS_LEASE_ID -> Condition.PREVIOUS_LEASE;
             case CONDITION_NOT_SET -> Condition.NONE;
         };
-        return new RegisterInstance(ModelCodec.spec(proto.getSpec()), condition, proto.getPreviousLeaseId());
+        return new RegisterInstance(
+                ModelCodec.spec(proto.getSpec()), condition, proto.getPreviousLeaseId(), proto.getExpectedRevision());
     }
 
     private static RenewLeases renew(io.serviceregistry.proto.log.v1.RenewLeases proto) {
@@ -285,7 +286,8 @@ public final class CommandCodec {
             }
             io.serviceregistry.proto.log.v1.RegisterInstance.Builder register =
                     io.serviceregistry.proto.log.v1.RegisterInstance.newBuilder()
-                            .setSpec(ModelCodec.toProto(command.spec()));
+                            .setSpec(ModelCodec.toProto(command.spec()))
+                            .setExpectedRevision(command.expectedRevision());
             switch (command.condition()) {
                 case NONE -> {}
                 case IF_ABSENT -> register.setIfAbsent(true);

@@ -77,6 +77,18 @@ public final class Registrations {
                 .thenApply(result -> new Registered(result.position(), leaseId(result), spec.ttlMillis()));
     }
 
+    /** Registers an instance in place of the one that the caller saw at a revision; 0 when he saw none. */
+    public CompletableFuture<Position> replace(Caller caller, InstanceDraft draft, long seenRevision) {
+        RegisterInstance command = new RegisterInstance(
+                InstanceRules.spec("instance", draft),
+                seenRevision == 0 ? Condition.IF_ABSENT : Condition.NONE,
+                0,
+                seenRevision);
+        return submissions
+                .submit(caller, Action.REGISTER, Lane.REGISTRATION, null, command)
+                .thenApply(Result::position);
+    }
+
     /** Renews leases, 1..{@link #MAX_RENEWALS} different ones; the array stays the caller's. */
     public CompletableFuture<Renewed> renew(Caller caller, long[] leaseIds) {
         long[] sorted = sortedDifferent(leaseIds);

@@ -275,7 +275,7 @@ class GoldenFormatTest {
     private static Entry entryWithProbes() {
         InstanceSpec spec = Images.probed();
         List<Command> commands = List.of(
-                new RegisterInstance(spec, Condition.NONE, 0),
+                new RegisterInstance(spec, Condition.NONE, 0, 12),
                 new UpdateInstance(spec.key(), 39, 0, null, null, spec.checks(), 0, spec.origin()),
                 new UpdateInstance(spec.key(), 39, 0, null, null, null, 0, Origin.NONE),
                 new ReportCheck(

@@ -138,7 +138,7 @@ final class Values {
 
     private RegisterInstance register() {
         Condition condition = pick(Condition.values());
-        return new RegisterInstance(spec(), condition, condition == Condition.PREVIOUS_LEASE ? number() : 0);
+        return new RegisterInstance(spec(), condition, condition == Condition.PREVIOUS_LEASE ? number() : 0, number());
     }
 
     private RenewLeases renew() {

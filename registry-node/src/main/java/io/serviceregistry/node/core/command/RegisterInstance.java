@@ -13,8 +13,15 @@ import io.serviceregistry.node.core.model.Origin;
  *
  * @param condition when to refuse
  * @param previousLeaseId the caller's former lease with {@link Condition#PREVIOUS_LEASE}, else 0
+ * @param expectedRevision the instance must be there with this revision; 0 asks for nothing
  */
-public record RegisterInstance(InstanceSpec spec, Condition condition, long previousLeaseId) implements Command {
+public record RegisterInstance(InstanceSpec spec, Condition condition, long previousLeaseId, long expectedRevision)
+        implements Command {
+    /** Whatever revision the instance has. */
+    public RegisterInstance(InstanceSpec spec, Condition condition, long previousLeaseId) {
+        this(spec, condition, previousLeaseId, 0);
+    }
+
     /** When to refuse. */
     public enum Condition {
         /** Never: take the instance over. */
@@ -40,7 +47,7 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
     public int requiredLevel() {
         boolean plain =
                 spec.origin().equals(Origin.NONE) && spec.checks().stream().allMatch(Check::isPlain);
-        return plain ? FeatureLevel.FIRST : FeatureLevel.PROBES;
+        return plain && expectedRevision == 0 ? FeatureLevel.FIRST : FeatureLevel.PROBES;
     }
 
     @Override
@@ -56,5 +63,8 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
     @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(1).add(spec).add(condition.number()).add(previousLeaseId);
+        if (expectedRevision != 0) {
+            fingerprint.add(expectedRevision);
+        }
     }
 }

@@ -130,6 +130,9 @@ final class Execution implements Command.Visitor<Outcome> {
     }
 
     private @Nullable Outcome refuseOver(Instance former, RegisterInstance command) {
+        if (command.expectedRevision() != 0 && command.expectedRevision() != former.modifiedRevision()) {
+            return new Outcome.Rejected(Rejection.REVISION_MISMATCH, former.modifiedRevision());
+        }
         if (command.condition() == Condition.IF_ABSENT) {
             return new Outcome.Rejected(Rejection.INSTANCE_EXISTS, former.leaseId());
         }
@@ -140,6 +143,9 @@ final class Execution implements Command.Visitor<Outcome> {
     }
 
     private @Nullable Outcome refuseNew(RegisterInstance command) {
+        if (command.expectedRevision() != 0) {
+            return Outcome.rejected(Rejection.INSTANCE_NOT_FOUND);
+        }
         if (command.condition() == Condition.PREVIOUS_LEASE && leases.wasReplaced(command.previousLeaseId())) {
             return Outcome.rejected(Rejection.LEASE_REPLACED);
         }
