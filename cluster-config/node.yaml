@@ -194,6 +194,7 @@ eureka:
 #    and "matches" in a filter. A TTL above 24h and Meta above 8 KiB too. ?near orders nothing.
 #  - A TTL and an Interval are at least 1s, a Timeout at most 60s, DeregisterCriticalServiceAfter between 1m and 7 days.
 #  - Maintenance is the status OUT_OF_SERVICE, Meta.zone the zone, Meta.secure=true means https, and a weight of 1 is 100 here.
+#  - ?note= and ?reason= get 400 for a bare %, control characters or "../". agent/check/update takes any output in its body.
 #  - As many blocking queries may wait as watch.max-watches says.
 consul:
   enabled: false

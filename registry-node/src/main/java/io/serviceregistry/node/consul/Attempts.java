@@ -80,7 +80,7 @@ final class Attempts {
     }
 
     private CompletableFuture<Void> again(Call call, Function<Seen, CompletableFuture<?>> write, long untilNanos) {
-        return call.endAfter(PAUSE_MILLIS, new CompletableFuture<>())
+        return call.pause(PAUSE_MILLIS)
                 .thenCompose(paused -> write(call, write))
                 .exceptionallyCompose(failure -> mayPass(failure) && clock.monotonicNanos() - untilNanos < 0
                         ? again(call, write, untilNanos)

@@ -65,16 +65,30 @@ record Call(
         return new Fields("body", RequestJson.read(request));
     }
 
-    /** Completes a pause after some time. When the caller goes it fails, so that nothing more is done for him. */
-    CompletableFuture<Void> endAfter(long millis, CompletableFuture<Void> pause) {
+    /** Completes a wait after some time, or fails it as soon as the caller goes. */
+    CompletableFuture<Void> endAfter(long millis, CompletableFuture<Void> wait) {
+        var unused = context.log().whenComplete().thenRun(() -> wait.complete(null));
+        return timed(millis, wait);
+    }
+
+    /** A short one, which leaves nothing behind; fails when the caller has gone. */
+    CompletableFuture<Void> pause(long millis) {
+        return timed(millis, new CompletableFuture<>());
+    }
+
+    private CompletableFuture<Void> timed(long millis, CompletableFuture<Void> wait) {
         ObservedRequests.openEnded(context);
         context.setRequestTimeout(
                 TimeoutMode.SET_FROM_NOW, caller.budget().multipliedBy(3).plusMillis(millis));
         ScheduledExecutorService loop = context.eventLoop();
-        var timer = loop.schedule(() -> pause.complete(null), millis, TimeUnit.MILLISECONDS);
-        var unused = context.log()
-                .whenComplete()
-                .thenRun(() -> pause.completeExceptionally(new Refusal(499, "The caller has gone")));
-        return pause.whenCompleteAsync((done, failure) -> timer.cancel(false), loop);
+        var timer = loop.schedule(() -> wait.complete(null), millis, TimeUnit.MILLISECONDS);
+        return wait.thenRunAsync(
+                () -> {
+                    timer.cancel(false);
+                    if (context.log().isComplete()) {
+                        throw new Refusal(499, "The caller has gone");
+                    }
+                },
+                loop);
     }
 }

@@ -75,6 +75,7 @@ record Definition(
                 "DisableRedirects",
                 "Token",
                 "ServiceID");
+        Registration.requireFitForAPath(definition.label.id());
         return definition;
     }
 

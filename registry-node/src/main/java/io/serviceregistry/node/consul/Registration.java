@@ -42,6 +42,7 @@ record Registration(
             checks.add(Definition.read(check, id, "Service '" + bare.name + "' check", node.address(), false));
         }
         body.requireAllRead("Token");
+        requireFitForAPath(bare.service.id());
         return bare.with(checks);
     }
 
@@ -81,6 +82,14 @@ record Registration(
                 listing.spec().metadata(),
                 Definition.of(listing),
                 listing.maintenance());
+    }
+
+    /** A path loses a slash at its end and blanks around a name, so such an id could never be renewed or removed. */
+    static void requireFitForAPath(String id) {
+        if (id.endsWith("/") || !id.equals(id.strip())) {
+            throw Refusal.invalid(
+                    "Invalid ID: " + Quoted.of(id) + " (expected: no slash at its end, no blanks around it)");
+        }
     }
 
     static List<Fields> checksOf(Fields body) {

@@ -3,9 +3,6 @@ package io.serviceregistry.node.consul;
 import io.serviceregistry.node.config.ConsulConfig;
 import io.serviceregistry.node.config.Quoted;
 import io.serviceregistry.node.core.access.Verb;
-import io.serviceregistry.node.core.command.RegisterInstance.Condition;
-import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.node.service.InstanceDraft;
 import io.serviceregistry.node.service.Registrations;
@@ -148,12 +145,12 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
 
     private CompletableFuture<?> addChecks(Call call, Seen seen, Listing listing, List<Definition> checks) {
         Registration now = Registration.of(listing);
-        return redefine(call, seen, now.with(checks).after(now.checks(), check -> true));
+        return put(call, seen, now.with(checks).after(now.checks(), check -> true));
     }
 
     private CompletableFuture<?> removeCheck(Call call, Seen seen, Listing listing, String checkId) {
         Registration now = Registration.of(listing);
-        return redefine(
+        return put(
                 call,
                 seen,
                 now.with(now.checks().stream()
@@ -161,27 +158,8 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
                         .toList()));
     }
 
-    /**
-     * Checks bring endpoints and a TTL with them, which only a registration can change. It has no condition that the instance is still
-     * there: one that has replaced nothing has overtaken a deregistration, and is taken back.
-     */
-    private CompletableFuture<?> redefine(Call call, Seen seen, Registration registration) {
-        InstanceKey key = registration.key(seen.catalog().namespace());
-        return put(call, seen, registration)
-                .thenCompose(granted -> attempts.write(
-                        call,
-                        after -> Attempts.each(
-                                after.catalog().view().find(key).stream()
-                                        .map(Listing::of)
-                                        .filter(now -> isRevived(now, granted.leaseId())),
-                                revived -> remove(call, revived))));
-    }
-
-    private static boolean isRevived(Listing listing, long leaseId) {
-        return listing.leaseId() == leaseId && listing.view().instance().reason() == ChangeReason.REGISTERED;
-    }
-
-    private CompletableFuture<Registrations.Registered> put(Call call, Seen seen, Registration registration) {
+    /** Checks bring endpoints and a TTL with them, which only a registration can change. */
+    private CompletableFuture<?> put(Call call, Seen seen, Registration registration) {
         Catalog catalog = seen.catalog();
         for (Definition check : registration.checks()) {
             if (seen.findByCheck(registration.node().name(), check.label().id())
@@ -194,15 +172,15 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
         return replace(registrations, call.caller(), catalog, registration.toDraft(catalog.namespace(), false));
     }
 
-    /** Registers, unless somebody has done so since the catalog was seen. */
-    static CompletableFuture<Registrations.Registered> replace(
-            Registrations registrations, Caller caller, Catalog seen, InstanceDraft draft) {
-        long leaseId = seen.view()
-                .find(draft.key())
-                .map(found -> found.instance().leaseId())
-                .orElse(0L);
-        return registrations.register(
-                caller, null, draft, leaseId == 0 ? Condition.IF_ABSENT : Condition.PREVIOUS_LEASE, leaseId);
+    /** Registers, unless the instance has changed since the catalog was seen. */
+    static CompletableFuture<?> replace(Registrations registrations, Caller caller, Catalog seen, InstanceDraft draft) {
+        return registrations.replace(
+                caller,
+                draft,
+                seen.view()
+                        .find(draft.key())
+                        .map(found -> found.instance().modifiedRevision())
+                        .orElse(0L));
     }
 
     private CompletableFuture<?> remove(Call call, Listing listing) {

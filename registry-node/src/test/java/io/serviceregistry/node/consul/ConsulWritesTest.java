@@ -2,8 +2,10 @@ package io.serviceregistry.node.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.SetOverride;
+import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.EffectiveStatus;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
@@ -187,8 +189,21 @@ class ConsulWritesTest {
                 agent.node.operate(new DeregisterInstance(key, 0));
             }
         };
-        agent.put("agent/check/deregister/service:web");
+        assertThat(agent.ask("PUT agent/check/deregister/service:web")).startsWith("404");
         assertThat(agent.instances("web")).isEmpty();
+    }
+
+    @Test
+    void aChangeOfChecksUndoesNoMaintenance() {
+        agent.register(WEB);
+        Command away = new UpdateInstance(agent.spec("web").key(), 0, 0, Status.OUT_OF_SERVICE, null, null, 0);
+        agent.node.atTheGate = action -> {
+            if (action == Action.REGISTER) {
+                agent.node.operate(away);
+            }
+        };
+        agent.put("agent/check/deregister/service:web");
+        assertThat(health()).isEqualTo("503 maintenance");
     }
 
     @Test
@@ -241,6 +256,7 @@ class ConsulWritesTest {
         """
         REGISTER                                              | 400 Missing service name
         REGISTER {'Name':                                     | 400 body
+        REGISTER {'Name':'a','ID':'a/'}                       | 400 Invalid ID
         REGISTER []                                           | 400 Request decode failed
         REGISTER {'Name':'a b'}                               | 400 instance.key.service
         REGISTER {'Name':'a','Address':'0.0.0.0'}             | 400 Invalid service address
