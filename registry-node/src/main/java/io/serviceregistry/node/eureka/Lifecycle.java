@@ -120,7 +120,7 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
     private CompletableFuture<HttpStatus> cancelForPeer(@Nullable InstanceView view, long dirtyMillis) {
         if (view == null) {
             peers.cancelled(stored.key(), dirtyMillis);
-            return completedFuture(NOT_FOUND);
+            return completedFuture(OK); // another node was quicker; the server would warn of a 404
         }
         if (!EurekaMapper.isCopy(view.instance())) {
             peers.tell(view, false);

@@ -47,7 +47,7 @@ class ReplicationTest {
         replicate("DeleteStatusOverride a 100");
         assertThat(door.shown("ORDERS/a")).isEqualTo("DOWN UNKNOWN");
         turnAfter(60);
-        replicate("Cancel a null");
+        assertThat(replicate("Cancel a null", "Cancel a null")).containsOnly("200");
         door.leadingTerm.set(2);
         link.turn();
         assertThat(door.find("orders/a")).isEmpty();
