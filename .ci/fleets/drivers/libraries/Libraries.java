@@ -1,0 +1,15 @@
+package fleets;
+
+import java.io.IOException;
+
+/** The Java clients that need no Spring. */
+public final class Libraries {
+    public static void main(String[] args) throws IOException {
+        Client.obey(start -> switch (start.kind()) {
+            case "eureka-client" -> new NetflixClient(start);
+            case "consul-api" -> new ConsulApiClient(start);
+            case "consul-client" -> new KiwiClient(start);
+            default -> throw new IllegalArgumentException(start.kind());
+        });
+    }
+}

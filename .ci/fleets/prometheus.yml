@@ -1,0 +1,18 @@
+# Only the targets are of interest.
+global:
+  scrape_interval: 1h
+
+scrape_configs:
+  - job_name: eureka
+    eureka_sd_configs:
+      - server: http://10.0.0.10:8500/eureka
+        refresh_interval: 1s
+    relabel_configs:
+      - source_labels: [__meta_eureka_app_instance_status]
+        regex: UP
+        action: keep
+
+  - job_name: dns
+    dns_sd_configs:
+      - names: [_fleet._tcp.service.consul]
+        refresh_interval: 1s
