@@ -1,0 +1,166 @@
+package io.serviceregistry.node.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.util.JsonFormat;
+import io.serviceregistry.proto.v1.DiscoverRequest;
+import io.serviceregistry.proto.v1.DiscoverResponse;
+import java.io.StringReader;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.Function;
+import java.util.stream.StreamSupport;
+import javax.naming.Context;
+import javax.naming.NameNotFoundException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.directory.DirContext;
+import javax.naming.directory.InitialDirContext;
+import javax.xml.xpath.XPath;
+import javax.xml.xpath.XPathFactory;
+import javax.xml.xpath.XPathNodes;
+import org.xml.sax.InputSource;
+
+/** What the clients of each door learn of the instances that they would call, as {@link DoorWriter#facts} has it. */
+enum DoorReader {
+    GRPC,
+    REST,
+    SMALL,
+    EUREKA,
+    CONSUL,
+    DNS,
+    PROMETHEUS;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Of each instance the facts that the protocol has a place for. */
+    List<Map<String, String>> find(DoorsOfNode at, String service) throws Exception {
+        return switch (this) {
+            case GRPC -> grpc(at, service);
+            case REST -> natively(at.json(DoorsOfNode.rest(service) + "/instances"));
+            case SMALL -> small(at, service);
+            case EUREKA -> eureka(at, service);
+            case CONSUL -> each(at.json("/v1/health/service/" + service + "?passing"), DoorReader::consul);
+            case DNS -> dns(at, service);
+            case PROMETHEUS -> each(at.json("/prometheus/sd?service=" + service), DoorReader::prometheus);
+        };
+    }
+
+    private static List<Map<String, String>> grpc(DoorsOfNode at, String service) throws Exception {
+        DiscoverRequest request =
+                DiscoverRequest.newBuilder().setService(service).build();
+        DiscoverResponse answer = at.nodes().discovery(at.node()).discover(request);
+        return natively(JSON.readTree(JsonFormat.printer().print(answer)));
+    }
+
+    private static List<Map<String, String>> natively(JsonNode answer) {
+        return each(
+                answer.path("instances"),
+                found -> Map.of(
+                        "address", found.at("/spec/endpoints/0/uri").asText().replaceFirst(".*://", ""),
+                        "zone", found.at("/spec/zone").asText(),
+                        "tag", found.at("/spec/tags/0").asText(),
+                        "weight", found.at("/spec/weight").asText(),
+                        "version", found.at("/spec/metadata/version").asText()));
+    }
+
+    private static List<Map<String, String>> small(DoorsOfNode at, String service) throws Exception {
+        HttpResponse<String> answer = at.http().send("GET", at.node(), "/services/" + service + "/instances", "");
+        assertThat(answer.statusCode()).as(answer.body()).isIn(200, 404);
+        if (answer.statusCode() == 404) {
+            return List.of();
+        }
+        return each(
+                JSON.readTree(answer.body()),
+                found -> Map.of(
+                        "address", found.at("/host").asText() + ':' + found.at("/port"),
+                        "tag", found.at("/tags/0").asText(),
+                        "weight", found.at("/weight").asText(),
+                        "version", found.at("/metadata/version").asText()));
+    }
+
+    /** From the whole list, as its clients do. Its usual weight is 1, as Consul's. */
+    private static List<Map<String, String>> eureka(DoorsOfNode at, String service) throws Exception {
+        HttpResponse<String> answer = at.http().send("GET", at.node(), "/eureka/apps", "");
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        XPath path = XPathFactory.newInstance().newXPath();
+        String up = "//application[name='%s']/instance[status='UP']".formatted(service.toUpperCase(Locale.ROOT));
+        InputSource list = new InputSource(new StringReader(answer.body()));
+        List<Map<String, String>> instances = new ArrayList<>();
+        for (Object found : path.evaluateExpression(up, list, XPathNodes.class)) {
+            instances.add(Map.of(
+                    "address", path.evaluate("concat(hostName, ':', port)", found),
+                    "zone", path.evaluate("metadata/zone", found),
+                    "tag", path.evaluate("metadata/tags", found),
+                    "weight", path.evaluate("metadata/weight", found) + "00",
+                    "version", path.evaluate("metadata/version", found)));
+        }
+        return instances;
+    }
+
+    /** Consul's usual weight is 1, the registry's 100. */
+    private static Map<String, String> consul(JsonNode found) {
+        return Map.of(
+                "address", found.at("/Service/Address").asText() + ':' + found.at("/Service/Port"),
+                "zone", found.at("/Service/Meta/zone").asText(),
+                "tag", found.at("/Service/Tags/0").asText(),
+                "weight", found.at("/Service/Weights/Passing") + "00",
+                "version", found.at("/Service/Meta/version").asText());
+    }
+
+    private static Map<String, String> prometheus(JsonNode found) {
+        return Map.of(
+                "address", found.at("/targets/0").asText(),
+                "zone", found.at("/labels/__meta_registry_zone").asText(),
+                "tag", found.at("/labels/__meta_registry_tags").asText().replace(",", ""),
+                "version", found.at("/labels/__meta_registry_metadata_version").asText());
+    }
+
+    private static List<Map<String, String>> dns(DoorsOfNode at, String service) throws NamingException {
+        List<Map<String, String>> instances = new ArrayList<>();
+        String name = service + ".service.consul";
+        for (String found : records(at, name, "SRV")) {
+            String[] fields = found.split(" ", -1); // priority, weight, port, target
+            instances.add(Map.of(
+                    "address",
+                    String.join(",", records(at, fields[3], "A")) + ':' + fields[2],
+                    "tag",
+                    records(at, "blue." + name, "SRV").contains(found) ? "blue" : "",
+                    "weight",
+                    fields[1]));
+        }
+        return instances;
+    }
+
+    /** By the JDK's resolver, which shares no code with the door. */
+    @SuppressWarnings("BanJNDI") // asks the test's own node, and for text alone
+    private static List<String> records(DoorsOfNode at, String name, String type) throws NamingException {
+        Properties settings = new Properties();
+        settings.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
+        settings.setProperty(Context.PROVIDER_URL, "dns://127.0.0.1:" + at.dnsPort());
+        DirContext resolver = new InitialDirContext(settings);
+        try {
+            Attribute found = resolver.getAttributes(name, new String[] {type}).get(type);
+            return found == null
+                    ? List.of()
+                    : Collections.list(found.getAll()).stream()
+                            .map(Object::toString)
+                            .toList();
+        } catch (NameNotFoundException e) {
+            return List.of();
+        } finally {
+            resolver.close();
+        }
+    }
+
+    private static List<Map<String, String>> each(JsonNode list, Function<JsonNode, Map<String, String>> facts) {
+        return StreamSupport.stream(list.spliterator(), false).map(facts).toList();
+    }
+}
