@@ -2,6 +2,7 @@ package io.serviceregistry.bench;
 
 import io.serviceregistry.bench.check.CheckCommand;
 import io.serviceregistry.bench.dns.DnsCommand;
+import io.serviceregistry.bench.doors.DoorsCommand;
 import io.serviceregistry.bench.fault.FaultsCommand;
 import io.serviceregistry.bench.health.ChecksCommand;
 import io.serviceregistry.bench.load.LoadCommand;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Command;
             SizeCommand.class,
             ChecksCommand.class,
             SecurityCommand.class,
+            DoorsCommand.class,
             DnsCommand.class,
             CheckCommand.class
         },

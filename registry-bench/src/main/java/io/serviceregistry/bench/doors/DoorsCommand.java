@@ -1,0 +1,168 @@
+package io.serviceregistry.bench.doors;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.serviceregistry.bench.cluster.FreePorts;
+import io.serviceregistry.bench.cluster.NodeJava;
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.cluster.RunDirectory;
+import io.serviceregistry.bench.cluster.ServerProcess;
+import io.serviceregistry.bench.load.Phases;
+import io.serviceregistry.bench.report.Environment;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code registry-bench doors}: a fleet of Eureka's or Consul's clients. */
+@Command(
+        name = "doors",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Starts nodes, and measures their CPU and latencies under a fleet of Eureka's or Consul's clients.",
+            "eureka: instances renew and clients fetch every 30 s. After '.ci/fleets/build eureka-server', one real Eureka "
+                    + "server gets the same load at the same time. It has its defaults: no disk, and lists up to 30 s old.",
+            "consul: each client follows one service of 100 instances by long polls.",
+            "On few cores a short run measures the optimizing compiler: warm up for minutes, or leave that compiler out "
+                    + "by JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1."
+        })
+public final class DoorsCommand implements Callable<Integer> {
+    static final String SETTINGS = "eureka: {enabled: true}\nconsul: {enabled: true}\n";
+    private static final String EUREKA_SERVER = ".ci/fleets/target/eureka-server/arguments";
+
+    private enum Door {
+        EUREKA,
+        CONSUL
+    }
+
+    @Parameters(arity = "0..1", paramLabel = "DOOR", description = "eureka (the default) or consul.")
+    private Door door = Door.EUREKA;
+
+    @Option(names = "--nodes", defaultValue = "3", description = "Their CPU is added up (${DEFAULT-VALUE}).")
+    private int nodes;
+
+    @Option(names = "--instances", defaultValue = "10000", description = "Registered (${DEFAULT-VALUE}).")
+    private int instances;
+
+    @Option(names = "--clients", defaultValue = "1000", description = "Each has a connection (${DEFAULT-VALUE}).")
+    private int clients;
+
+    @Option(names = "--changes", defaultValue = "2", description = "Registrations a second (${DEFAULT-VALUE}).")
+    private double changes;
+
+    @Option(
+            names = "--deltas",
+            description = "Eureka's clients fetch deltas, not the whole list. A delta has the last three minutes: "
+                    + "use --warm-up 240 to leave the first registrations behind.")
+    private boolean deltas;
+
+    @Option(names = "--warm-up", defaultValue = "10", description = "Seconds that do not count (${DEFAULT-VALUE}).")
+    private double warmUp;
+
+    @Option(names = "--seconds", defaultValue = "30", description = "Seconds that count (${DEFAULT-VALUE}).")
+    private double seconds;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    private final Path checkout = RunDirectory.checkout();
+    private final NodeJava java = NodeJava.ofCheckout(checkout);
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        Fleet fleet = fleet();
+        RunDirectory run = RunDirectory.create(RunDirectory.inTarget(checkout));
+        print(Environment.ofMachine(checkout, run.path()).text());
+        Path data = run.path().resolve("registry");
+        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory()); // one for each registry
+        ExecutorService threads = Executors.newCachedThreadPool();
+        List<String> failures;
+        try (RegistryCluster cluster = new RegistryCluster(nodes, data, java, SETTINGS).withHttp()) {
+            cluster.start();
+            Servers servers = Servers.of(cluster, loops.next());
+            failures = door == Door.CONSUL
+                    ? report(new ConsulLoad(fleet, servers).measure(threads))
+                    : compare(new EurekaLoad(fleet, servers, threads), data, loops.next());
+        } finally {
+            threads.shutdownNow();
+            loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).get();
+        }
+        if (!failures.isEmpty()) {
+            print("FAILED, logs are in %s:%n  %s%n".formatted(data, String.join("\n  ", failures)));
+            return 1;
+        }
+        run.delete(data);
+        return 0;
+    }
+
+    private Fleet fleet() {
+        if (nodes != 1 && nodes != 3 && nodes != 5) {
+            throw new ParameterException(spec.commandLine(), "--nodes: " + nodes + " (expected: 1, 3 or 5)");
+        }
+        try {
+            return new Fleet(instances, clients, changes, Phases.ofSeconds(warmUp, seconds));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+    }
+
+    private List<String> compare(EurekaLoad ours, Path data, EventLoop loop)
+            throws InterruptedException, ExecutionException {
+        if (!Files.exists(checkout.resolve(EUREKA_SERVER))) {
+            print("No Eureka server to compare with: '.ci/fleets/build eureka-server' fetches one.\n");
+            ours.populate();
+            return report(ours.measure(deltas));
+        }
+        int port = FreePorts.find(1).get(0);
+        try (ServerProcess server = startEureka(port, data)) {
+            EurekaLoad theirs =
+                    new EurekaLoad(ours.fleet(), new Servers(List.of(server), List.of(port), loop), ours.threads());
+            Future<?> populated = ours.threads().submit(theirs::populate);
+            ours.populate();
+            populated.get();
+            Future<Figures> eureka = ours.threads().submit(() -> theirs.measure(deltas));
+            Figures registry = ours.measure(deltas);
+            print(registry.beside("Eureka", eureka.get()));
+            List<String> failures = new ArrayList<>(registry.failures());
+            eureka.get().failures().forEach(failure -> failures.add("the Eureka server: " + failure));
+            return failures;
+        }
+    }
+
+    /** With the Java and the heap of a node. It would log a line for each registration. */
+    private ServerProcess startEureka(int port, Path data) {
+        List<String> command = new ArrayList<>();
+        command.add(java.javaHome().resolve("bin/java").toString());
+        command.addAll(java.flags());
+        command.addAll(List.of("@" + checkout.resolve(EUREKA_SERVER), "fleets.EurekaServer"));
+        command.addAll(List.of("--server.port=" + port, "--logging.level.root=warn"));
+        return ServerProcess.start("the Eureka server", command, data, data.resolve("eureka.log"));
+    }
+
+    private List<String> report(Figures figures) {
+        print(figures.alone());
+        return figures.failures();
+    }
+
+    private void print(Object text) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.print(text);
+        out.flush();
+    }
+}

@@ -1,0 +1,81 @@
+package io.serviceregistry.bench.doors;
+
+import io.serviceregistry.bench.doors.HttpConnection.Answer;
+import io.serviceregistry.bench.doors.HttpConnection.Request;
+import io.serviceregistry.bench.load.LoadResult;
+import io.serviceregistry.bench.load.OpenLoop;
+import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.regex.Pattern;
+
+/** A fleet with Eureka's defaults: every instance renews, and every client fetches, each 30 seconds. */
+record EurekaLoad(Fleet fleet, Servers servers, ExecutorService threads) {
+    private static final double INTERVAL_SECONDS = 30;
+    private static final Request EVERYTHING = new Request("GET", "/eureka/apps/", "");
+    private static final Request DELTA = new Request("GET", "/eureka/apps/delta", "");
+    private static final Pattern INSTANCE = Pattern.compile("\"instanceId\"");
+
+    /** As Spring Cloud writes it, but for a lease that outlasts the registration of the others. */
+    private static final String REGISTRATION = """
+            {"instance": {"instanceId": "%1$s:%2$s:8080", "app": "%3$s", "hostName": "%1$s", "ipAddr": "%1$s",
+            "vipAddress": "%2$s", "secureVipAddress": "%2$s", "status": "UP", "overriddenStatus": "UNKNOWN",
+            "port": {"$": 8080, "@enabled": "true"}, "securePort": {"$": 443, "@enabled": "false"}, "countryId": 1,
+            "homePageUrl": "http://%1$s:8080/", "statusPageUrl": "http://%1$s:8080/actuator/info",
+            "healthCheckUrl": "http://%1$s:8080/actuator/health",
+            "dataCenterInfo": {"@class": "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo", "name": "MyOwn"},
+            "leaseInfo": {"renewalIntervalInSecs": 30, "durationInSecs": 600}, "lastDirtyTimestamp": %4$s,
+            "metadata": {"management.port": "8080", "started": "%4$s"}}}""";
+
+    void populate() {
+        servers.populate(fleet.instances(), this::registration);
+    }
+
+    Figures measure(boolean deltas) throws InterruptedException, ExecutionException {
+        Request fetch = deltas ? DELTA : EVERYTHING;
+        Future<LoadResult> fetches = begin(fleet.clients(), fleet.clients() / INTERVAL_SECONDS, i -> fetch);
+        Future<LoadResult> heartbeats = begin(Servers.WRITERS, fleet.instances() / INTERVAL_SECONDS, this::heartbeat);
+        Future<LoadResult> changes = begin(Servers.WRITERS, fleet.changesPerSecond(), this::change);
+        Figures figures = new Figures();
+        figures.add(
+                "CPU, % of a core",
+                servers.cpuPercent(fleet.phases().warmUp(), fleet.phases().measure()));
+        figures.add("fetch", fetches.get());
+        figures.add("heartbeat", heartbeats.get());
+        figures.add("registration", changes.get());
+        Answer list = servers.connect(0).send(EVERYTHING).get();
+        figures.add("the whole list as sent, KB", list.body().length / 1e3);
+        long listed = INSTANCE.matcher(list.text()).results().count();
+        if (listed != fleet.instances()) {
+            figures.failed("the list has " + listed + " instances of " + fleet.instances());
+        }
+        return figures;
+    }
+
+    private Future<LoadResult> begin(int clients, double perSecond, IntFunction<Request> ofInstance) {
+        return threads.submit(() -> OpenLoop.run(
+                servers.callers(clients, i -> ofInstance.apply(i % fleet.instances())), perSecond, fleet.phases()));
+    }
+
+    /** From the other end than the heartbeats, which would meet the first change. */
+    private Request change(int number) {
+        return registration(fleet.instances() - 1 - number);
+    }
+
+    private Request registration(int instance) {
+        String body = REGISTRATION.formatted(
+                Fleet.host(instance), fleet.service(instance), app(instance), System.currentTimeMillis());
+        return new Request("POST", "/eureka/apps/" + app(instance), body);
+    }
+
+    private Request heartbeat(int instance) {
+        String id = Fleet.host(instance) + ':' + fleet.service(instance) + ":8080";
+        return new Request("PUT", "/eureka/apps/" + app(instance) + '/' + id + "?status=UP", "");
+    }
+
+    private String app(int instance) {
+        return fleet.service(instance).toUpperCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,48 @@
+package io.serviceregistry.bench.doors;
+
+import io.serviceregistry.bench.load.LoadResult;
+import io.serviceregistry.bench.report.Table;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What one registry came to under one load, and what went wrong. */
+final class Figures {
+    private final Map<String, Double> values = new LinkedHashMap<>();
+    private final List<String> failures = new ArrayList<>();
+
+    void add(String measure, double value) {
+        values.put(measure, value);
+    }
+
+    void add(String call, LoadResult result) {
+        add(call + ", a second", result.itemsPerSecond());
+        add(call + ", p50, ms", result.millisAt(50));
+        add(call + ", p99, ms", result.millisAt(99));
+        result.errors().forEach((reason, count) -> failed(call + ", " + count + " times: " + reason));
+    }
+
+    void failed(String what) {
+        failures.add(what);
+    }
+
+    List<String> failures() {
+        return List.copyOf(failures);
+    }
+
+    Table alone() {
+        Table table = new Table("", "registry");
+        values.forEach((measure, value) -> table.row(measure, Table.number(value)));
+        return table;
+    }
+
+    Table beside(String name, Figures other) {
+        Table table = new Table("", "registry", name, "ratio");
+        values.forEach((measure, value) -> {
+            double theirs = other.values.getOrDefault(measure, Double.NaN);
+            table.row(measure, Table.number(value), Table.number(theirs), Table.number(value / theirs));
+        });
+        return table;
+    }
+}

@@ -1,0 +1,153 @@
+package io.serviceregistry.bench.doors;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's HTTP/1.1 connection to this machine, with one request at a time; made anew when the server has closed it.
+ * Confined to its event loop, and closed with it. The JDK's client would pool the connections of all clients.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // whatever fails closes the channel, and that fails the request
+final class HttpConnection {
+    private static final int MAX_BODY_BYTES = 256 << 20;
+    private static final int PATIENCE_SECONDS = 90; // longer than a long poll
+
+    record Request(String method, String path, String body) {}
+
+    /** An answer with a status of success; its body is as it was sent. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Answer(HttpHeaders headers, byte[] body) {
+        String text() {
+            if (!headers.contains("content-encoding", "gzip", true)) {
+                return new String(body, UTF_8);
+            }
+            try (InputStream unpacked = new GZIPInputStream(new ByteArrayInputStream(body))) {
+                return new String(unpacked.readAllBytes(), UTF_8);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private final EventLoop loop;
+    private final int port;
+    private @Nullable Socket socket;
+
+    HttpConnection(EventLoop loop, int port) {
+        this.loop = loop;
+        this.port = port;
+    }
+
+    /** From any thread. Fails for any status but 2xx. */
+    CompletableFuture<Answer> send(Request request) {
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        loop.execute(() -> {
+            if (socket == null || !socket.isFree()) {
+                socket = new Socket();
+            }
+            socket.send(request, answer);
+        });
+        return answer.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private FullHttpRequest encode(Request request) {
+        FullHttpRequest encoded = new DefaultFullHttpRequest(
+                HttpVersion.HTTP_1_1,
+                HttpMethod.valueOf(request.method()),
+                request.path(),
+                Unpooled.copiedBuffer(request.body(), UTF_8));
+        encoded.headers()
+                .set("host", "127.0.0.1:" + port)
+                .set("accept", "application/json")
+                .set("accept-encoding", "gzip")
+                .set("content-type", "application/json")
+                .setInt("content-length", encoded.content().readableBytes());
+        return encoded;
+    }
+
+    private final class Socket extends SimpleChannelInboundHandler<FullHttpResponse> {
+        private CompletableFuture<Answer> awaited = new CompletableFuture<>();
+        private final ChannelFuture connected = new Bootstrap()
+                .group(loop)
+                .channel(NioSocketChannel.class)
+                .handler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.pipeline()
+                                .addLast(new HttpClientCodec(), new HttpObjectAggregator(MAX_BODY_BYTES), Socket.this);
+                    }
+                })
+                .connect("127.0.0.1", port);
+
+        boolean isFree() {
+            return connected.channel().isActive() && !awaited.isCompletedExceptionally();
+        }
+
+        void send(Request request, CompletableFuture<Answer> answer) {
+            awaited = answer;
+            answer.whenComplete((unused, failure) -> {
+                if (failure != null) {
+                    connected.channel().close(); // a late answer must not count for the next request
+                }
+            });
+            connected.addListener(attempt -> {
+                if (attempt.isSuccess()) {
+                    connected.channel().writeAndFlush(encode(request));
+                } else {
+                    answer.completeExceptionally(attempt.cause());
+                }
+            });
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
+            if (response.status().code() / 100 == 2) {
+                awaited.complete(new Answer(response.headers(), ByteBufUtil.getBytes(response.content())));
+            } else {
+                awaited.completeExceptionally(
+                        new IOException("status " + response.status().code()));
+            }
+            if (!HttpUtil.isKeepAlive(response)) {
+                context.close();
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            awaited.completeExceptionally(new IOException("closed without an answer"));
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            awaited.completeExceptionally(cause);
+            context.close();
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.serviceregistry.bench.doors;
+
+import io.netty.channel.EventLoop;
+import io.serviceregistry.bench.cluster.ProcessCpu;
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.cluster.ServerProcess;
+import io.serviceregistry.bench.doors.HttpConnection.Request;
+import io.serviceregistry.bench.load.Caller;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/** The processes of one registry and their HTTP ports, over which clients are spread evenly. */
+record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loop) {
+    /** Connections for writes: enough that none waits for another. */
+    static final int WRITERS = 64;
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final long LOOK_AGAIN_NANOS = 200_000_000;
+
+    static Servers of(RegistryCluster cluster, EventLoop loop) {
+        return new Servers(
+                cluster.ids().stream().map(cluster::process).toList(),
+                cluster.ids().stream().map(cluster::httpPort).toList(),
+                loop);
+    }
+
+    HttpConnection connect(int client) {
+        return new HttpConnection(loop, ports.get(client % ports.size()));
+    }
+
+    /** So many clients, who together send request 0, 1, 2 and on. */
+    List<Caller> callers(int clients, IntFunction<Request> requests) {
+        AtomicInteger next = new AtomicInteger();
+        return IntStream.range(0, clients)
+                .mapToObj(this::connect)
+                .<Caller>map(connection -> done -> call(connection, requests.apply(next.getAndIncrement()), done))
+                .toList();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the completion learns of it
+    private void call(HttpConnection connection, Request request, Caller.Completion done) {
+        connection
+                .send(request)
+                .whenCompleteAsync(
+                        (answer, failure) -> {
+                            if (failure == null) {
+                                done.succeeded(1);
+                            } else {
+                                done.failed(failure.toString());
+                            }
+                        },
+                        loop);
+    }
+
+    /** Sends so many registrations, as soon as every server takes the first; blocks, and fails if one does. */
+    void populate(int instances, IntFunction<Request> registrations) {
+        IntStream.range(0, ports.size()).forEach(server -> insist(connect(server), registrations.apply(0)));
+        List<CompletableFuture<?>> writers = IntStream.range(0, WRITERS)
+                .<CompletableFuture<?>>mapToObj(writer -> {
+                    HttpConnection connection = connect(writer);
+                    CompletableFuture<?> sent = CompletableFuture.completedFuture("");
+                    for (int i = writer; i < instances; i += WRITERS) {
+                        int instance = i;
+                        sent = sent.thenCompose(former -> connection.send(registrations.apply(instance)));
+                    }
+                    return sent;
+                })
+                .toList();
+        writers.forEach(CompletableFuture::join);
+    }
+
+    private void insist(HttpConnection connection, Request request) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            try {
+                connection.send(request).join();
+                return;
+            } catch (CompletionException e) {
+                if (System.nanoTime() - deadline > 0 || !processes.stream().allMatch(ServerProcess::isAlive)) {
+                    throw new IllegalStateException("the servers at " + ports + " take no registration", e);
+                }
+                LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+            }
+        }
+    }
+
+    /** What all processes together take of one core, in percent, for a time that begins after a delay; blocks. */
+    double cpuPercent(Duration delay, Duration time) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(delay.toNanos());
+        long before = cpuMicros();
+        TimeUnit.NANOSECONDS.sleep(time.toNanos());
+        return 100.0 * (cpuMicros() - before) / TimeUnit.MICROSECONDS.convert(time);
+    }
+
+    private long cpuMicros() {
+        return processes.stream()
+                .mapToLong(each -> ProcessCpu.micros(each.pid()))
+                .sum();
+    }
+}
