@@ -130,6 +130,7 @@ final class HttpConnection {
         protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
             if (response.status().code() / 100 == 2) {
                 awaited.complete(new Answer(response.headers(), ByteBufUtil.getBytes(response.content())));
+                awaited = new CompletableFuture<>(); // or each client would keep a whole list
             } else {
                 awaited.completeExceptionally(
                         new IOException("status " + response.status().code()));
