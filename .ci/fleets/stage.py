@@ -12,7 +12,8 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 BUILT = HERE / "target"
 HOST = "10.0.0.10"  # of all services
-PATIENCE_SECONDS = 90
+PATIENCE_SECONDS = 150  # on a starved machine Spring takes more than a minute to start
+SILENT_SECONDS = 12
 LOG_LINES = 60
 BEGAN = time.monotonic()
 
@@ -36,12 +37,16 @@ def expect(what, was, expected):
 def soon(attempt):
     """Repeats a function until it does not fail, and returns its result."""
     end = time.monotonic() + PATIENCE_SECONDS
+    tell_at = time.monotonic() + SILENT_SECONDS
     while True:
         try:
             return attempt()
-        except FAILURES:
+        except FAILURES as failure:
             if time.monotonic() > end:
                 raise
+            if time.monotonic() > tell_at:
+                say(f"still waiting: {failure}")
+                tell_at = end
             time.sleep(0.2)
 
 
