@@ -8,8 +8,8 @@ scrape_configs:
       - server: http://10.0.0.10:8500/eureka
         refresh_interval: 1s
     relabel_configs:
-      - source_labels: [__meta_eureka_app_instance_status]
-        regex: UP
+      - source_labels: [__meta_eureka_app_name, __meta_eureka_app_instance_status]
+        regex: FLEET;UP
         action: keep
 
   - job_name: dns
