@@ -24,8 +24,7 @@ final class Forwarder {
      */
     private static final long TAKES_ROOM_NANOS = Duration.ofMillis(250).toNanos();
 
-    private record Batch(
-            String leader, int writes, long sentAtNanos, CompletableFuture<List<ForwardedOutcome>> answer) {}
+    private record Batch(String leader, long sentAtNanos, CompletableFuture<List<ForwardedOutcome>> answer) {}
 
     private final ConsensusView consensus;
     private final Peers peers;
@@ -57,7 +56,7 @@ final class Forwarder {
             return false;
         }
         giveUp(leader);
-        if (!hasRoom(nowNanos)) {
+        if (room(nowNanos) <= 0) {
             return false;
         }
         List<PendingWrite> writes = lanes.take(config.maxEntryCommands(), config.maxEntryBytes());
@@ -70,7 +69,7 @@ final class Forwarder {
             commands.add(new ForwardedCommand(write.lane(), write.command(), remaining));
         }
         CompletableFuture<List<ForwardedOutcome>> answer = peers.forward(leader, commands, config.forwardTimeout());
-        Batch batch = new Batch(leader, writes.size(), nowNanos, answer);
+        Batch batch = new Batch(leader, nowNanos, answer);
         inFlight.add(batch);
         answer.whenCompleteAsync(
                 (outcomes, failure) -> {
@@ -91,16 +90,11 @@ final class Forwarder {
         }
     }
 
-    private boolean hasRoom(long nowNanos) {
-        int batches = 0;
-        int writes = 0;
-        for (Batch batch : inFlight) {
-            if (!batch.answer().isDone() && nowNanos - batch.sentAtNanos() < TAKES_ROOM_NANOS) {
-                batches++;
-                writes += batch.writes();
-            }
-        }
-        return batches < config.maxForwards() && lanes.isWorthARoundBeside(writes);
+    private long room(long nowNanos) {
+        long taken = inFlight.stream()
+                .filter(batch -> !batch.answer().isDone() && nowNanos - batch.sentAtNanos() < TAKES_ROOM_NANOS)
+                .count();
+        return config.maxForwards() - taken;
     }
 
     private void complete(

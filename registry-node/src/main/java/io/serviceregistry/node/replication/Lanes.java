@@ -16,8 +16,6 @@ import java.util.concurrent.TimeUnit;
  * higher lanes get in a round of normal load. Under overload the lower lanes fill and are shed first, as they should.
  */
 final class Lanes {
-    static final int FEW_WRITES = 8;
-
     private static final class Queued {
         private final Queue<PendingWrite> writes = new ArrayDeque<>();
         private long bytes;
@@ -75,23 +73,6 @@ final class Lanes {
             }
         }
         return taken;
-    }
-
-    /**
-     * Whether to send what waits although so many writes are under way: only once as many wait. A round costs the cluster as much as
-     * some tens of writes. So many writers fill few rounds. Few writers and renewals do not wait.
-     */
-    boolean isWorthARoundBeside(int underWay) {
-        if (underWay <= FEW_WRITES || depth(Lane.RENEWAL) > 0) {
-            return true;
-        }
-        int waiting = 0;
-        synchronized (lanes) {
-            for (Queued queued : lanes.values()) {
-                waiting += queued.writes.size();
-            }
-        }
-        return waiting >= underWay;
     }
 
     /** How many writes wait in a lane. */

@@ -39,12 +39,6 @@ final class Proposer {
 
     private static final long BEGIN_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** What is proposed and not answered. */
-    private static final class InFlight {
-        final AtomicInteger entries = new AtomicInteger();
-        final AtomicInteger writes = new AtomicInteger();
-    }
-
     private final Replicator replicator;
     private final ConsensusView consensus;
     private final Views views;
@@ -58,7 +52,7 @@ final class Proposer {
     private final LongAdder entries = new LongAdder();
     private final LongAdder commandsInThem = new LongAdder();
     // A new one for each term: what an old term's log never answers must not take up room for ever.
-    private InFlight inFlight = new InFlight();
+    private AtomicInteger inFlight = new AtomicInteger();
     private boolean leads;
     private boolean begun;
     private long term;
@@ -102,7 +96,7 @@ final class Proposer {
         CatalogView view = views.current();
         StateImage image = view.image();
         long timeMillis = clock.read(image.timeMillis(), nowNanos);
-        if (inFlight.entries.get() >= config.maxInFlight() || gathers(nowNanos)) {
+        if (inFlight.get() >= config.maxInFlight()) {
             nudge(nowNanos);
             return false;
         }
@@ -121,12 +115,6 @@ final class Proposer {
         boolean dated = !commands.isEmpty() && image.featureLevel() >= FeatureLevel.RIGHTS;
         propose(new Entry(now, timeMillis, commands, dated ? wallMillis.getAsLong() : 0), writes, own);
         return true;
-    }
-
-    /** For two ticks at most: the answer to what is under way may be lost, and duties must go on. */
-    private boolean gathers(long nowNanos) {
-        return nowNanos - proposedAtNanos < 2 * config.tick().toNanos()
-                && !lanes.isWorthARoundBeside(inFlight.writes.get());
     }
 
     /**
@@ -170,7 +158,7 @@ final class Proposer {
         leads = true;
         begun = false;
         term = newTerm;
-        inFlight = new InFlight();
+        inFlight = new AtomicInteger();
         // A monotonic clock may show any number, so «never» is told by flags or set here.
         proposedAtNanos = nowNanos;
         nudgedAtNanos = nowNanos;
@@ -231,15 +219,13 @@ final class Proposer {
     private void propose(Entry entry, List<PendingWrite> writes, int offset) {
         entries.increment();
         commandsInThem.add(entry.commands().size());
-        InFlight room = inFlight;
-        room.entries.incrementAndGet();
-        room.writes.addAndGet(writes.size());
+        AtomicInteger room = inFlight;
+        room.incrementAndGet();
         replicator
                 .propose(entry)
                 .whenCompleteAsync(
                         (results, failure) -> {
-                            room.entries.decrementAndGet();
-                            room.writes.addAndGet(-writes.size());
+                            room.decrementAndGet();
                             lanes.signal();
                             complete(writes, offset, results, failure);
                         },

@@ -254,27 +254,6 @@ class ProposerTest {
     }
 
     @Test
-    void besideManyWritesTheNextEntryWaitsForAsManyOrForARenewalOrForTwoTicks() {
-        lead();
-        for (int entry = 0; entry < 2; entry++) {
-            for (int i = 0; i < Lanes.FEW_WRITES; i++) {
-                offered(Lane.REGISTRATION, new Barrier());
-                assertThat(entry > 0 && turn()).isFalse();
-            }
-            offered(Lane.REGISTRATION, new Barrier());
-            assertThat(turn()).isTrue();
-        }
-        offered(Lane.RENEWAL, new Barrier());
-        assertThat(turn()).isTrue();
-        offered(Lane.REGISTRATION, new Barrier());
-        assertThat(turn()).isFalse();
-
-        clock.advance(TICK.multipliedBy(2));
-
-        assertThat(turn()).isTrue();
-    }
-
-    @Test
     void neverHasMoreThanAFewEntriesInFlight() {
         lead();
         fillUp();
