@@ -118,6 +118,6 @@ class ConvertersTest {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .parseArgs(args);
-        return arguments.spec();
+        return arguments.spec(new ProbeArguments(), false);
     }
 }
