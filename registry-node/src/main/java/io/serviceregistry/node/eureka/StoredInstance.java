@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.linecorp.armeria.common.HttpStatus;
-import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
@@ -81,11 +80,7 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
 
     CompletableFuture<HttpStatus> register(@Nullable Instance there, EurekaInstance next) {
         InstanceDraft draft = EurekaMapper.draft(there == null ? key : there.key(), next);
-        return ok(
-                there == null
-                        ? useCases.registrations().register(caller, null, draft, Condition.IF_ABSENT, 0)
-                        : useCases.registrations()
-                                .register(caller, null, draft, Condition.PREVIOUS_LEASE, there.leaseId()));
+        return ok(useCases.registrations().replace(caller, draft, there == null ? 0 : there.modifiedRevision()));
     }
 
     CompletableFuture<HttpStatus> save(Instance there, EurekaInstance next) {
