@@ -117,11 +117,7 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
 
     /** This may be the thread of a connection ({@link CallThreads}), where the renewals of others wait. */
     private CompletableFuture<ByteString> encode(ServiceAnswer answer, boolean withoutLeases) {
-        boolean large = answer.from()
-                .view()
-                .findService(answer.service())
-                .filter(service -> service.instances().size() > SMALL_SERVICE)
-                .isPresent();
+        boolean large = answer.from().view().sizeOf(answer.service()) > SMALL_SERVICE;
         return large
                 ? CompletableFuture.supplyAsync(() -> response(answer, withoutLeases), largeAnswers)
                 : CompletableFuture.completedFuture(response(answer, withoutLeases));

@@ -36,6 +36,11 @@ public record CatalogView(StateImage image) {
         return Optional.ofNullable(image.services().get(key));
     }
 
+    /** How many instances a service has. */
+    public int sizeOf(ServiceKey key) {
+        return findService(key).map(service -> service.instances().size()).orElse(0);
+    }
+
     /** At most {@code limit} services of a namespace whose names follow {@code after}, in the order of their names. */
     public List<Service> services(String namespace, String after, int limit) {
         return services(namespace, after, limit, service -> true);
