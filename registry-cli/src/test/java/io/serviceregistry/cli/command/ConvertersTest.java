@@ -112,12 +112,20 @@ class ConvertersTest {
     }
 
     private static InstanceSpec spec(String... args) {
-        SpecArguments arguments = new SpecArguments();
-        new CommandLine(CommandLine.Model.CommandSpec.create()
-                        .addMixin("spec", CommandLine.Model.CommandSpec.forAnnotatedObject(arguments)))
+        Registering command = new Registering();
+        new CommandLine(command)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .parseArgs(args);
-        return arguments.spec(new ProbeArguments(), false);
+        return command.arguments.spec(command.probes, false);
+    }
+
+    @CommandLine.Command
+    private static final class Registering {
+        @CommandLine.Mixin
+        SpecArguments arguments = new SpecArguments();
+
+        @CommandLine.Mixin
+        ProbeArguments probes = new ProbeArguments();
     }
 }
