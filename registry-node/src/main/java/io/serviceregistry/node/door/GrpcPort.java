@@ -1,6 +1,8 @@
 package io.serviceregistry.node.door;
 
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -17,10 +19,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class GrpcPort {
     public static final GrpcPort OF_CLIENTS =
-            new GrpcPort("grpc", Math.max(2, Runtime.getRuntime().availableProcessors()));
+            new GrpcPort("grpc", Math.max(2, Runtime.getRuntime().availableProcessors()), 4 << 10);
 
     /** A thread for each other member. */
-    public static final GrpcPort OF_NODES = new GrpcPort("peer", 4);
+    public static final GrpcPort OF_NODES = new GrpcPort("peer", 4, 1 << 20);
 
     /**
      * The window that gRPC begins with. Unless it is set, gRPC tunes it by a ping for each message that comes to a quiet connection
@@ -29,20 +31,32 @@ public final class GrpcPort {
      */
     public static final int WINDOW_BYTES = 1 << 20;
 
+    /**
+     * So much is read of one connection before answers are written and other connections are read: some forty calls of a client.
+     * Netty would read up to a megabyte first ({@code NioByteUnsafe.read}: 16 times 64 KB). The calls in it take a cold node seconds,
+     * in which no lease of another connection would be renewed.
+     */
+    private final int turnBytes;
+
     private final EventLoopGroup accepting;
     private final EventLoopGroup working;
 
-    private GrpcPort(String name, int threads) {
+    private GrpcPort(String name, int threads, int turnBytes) {
+        this.turnBytes = turnBytes;
         this.accepting = loops(name + "-accept", 1);
         this.working = loops(name + "-port", threads);
     }
 
     /** Headers that never end need no limit of their own: nothing can come between them, so the ping goes unanswered. */
+    @SuppressWarnings("deprecation") // the option has no other name in Netty 4.1
     public NettyServerBuilder limit(NettyServerBuilder server, ConnectionRoom room) {
         PortLimits limits = room.limits();
         return server.bossEventLoopGroup(accepting)
                 .workerEventLoopGroup(working)
                 .channelFactory(() -> listening(room))
+                .withChildOption(
+                        ChannelOption.RCVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(64, 2048, turnBytes).maxMessagesPerRead(1))
                 .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMetadataSize(PortLimits.MAX_HEADER_BYTES)
                 .maxConcurrentCallsPerConnection(limits.calls())

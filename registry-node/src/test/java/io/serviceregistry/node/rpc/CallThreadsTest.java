@@ -17,9 +17,9 @@ class CallThreadsTest {
     }
 
     @Test
-    void onlyFrequentCallsStayThere() {
+    void onlyLookupsStayThere() {
         assertThat(CallThreads.stays(DISCOVER, new Metadata())).isTrue();
-        assertThat(CallThreads.stays("registry.v1.AdminService/Backup", new Metadata()))
+        assertThat(CallThreads.stays("registry.v1.RegistrationService/Register", new Metadata()))
                 .isFalse();
     }
 
