@@ -19,22 +19,33 @@ final class Era {
 
     private final Scheduler scheduler;
     private final Backoff backoff;
+    private final Turns turns;
     private int number;
     private int failures; // in a row
 
-    Era(Scheduler scheduler, Backoff backoff) {
+    Era(Scheduler scheduler, Backoff backoff, Turns turns) {
         this.scheduler = scheduler;
         this.backoff = backoff;
+        this.turns = turns;
     }
 
     /** Makes everything underway void. */
     void next() {
         number++;
+        turns.leave(this);
+    }
+
+    /** Takes a step in its {@linkplain Turns turn}. The turn lasts until something has worked out, is put off, or the era is over. */
+    void inTurn(Runnable step) {
+        if (turns.take(this, () -> after(0, step))) {
+            step.run();
+        }
     }
 
     /** Something worked out: the next failure is a first one. */
     void worked() {
         failures = 0;
+        turns.leave(this);
     }
 
     /** Handles the answer, unless the era is over by then. */
@@ -65,12 +76,14 @@ final class Era {
     /** Does it again after a while, the longer the more has failed, unless the era is over by then. */
     void retry(Runnable again) {
         failures++;
+        turns.leave(this);
         after(backoff.delayNanos(failures), again);
     }
 
     /** The same, and slowly when it was the caller who was refused. */
     void retry(RegistryException error, Runnable again) {
         failures++;
+        turns.leave(this);
         after(
                 error instanceof AccessRefusedException
                         ? backoff.slowDelayNanos(failures)

@@ -56,7 +56,19 @@ public final class KeptRegistration implements LeaseHolder {
             LeaseKeeper keeper,
             Backoff backoff,
             InstantSource wallClock,
-            News news) {}
+            News news,
+            Turns turns) {
+
+        public Environment(
+                Scheduler scheduler,
+                RegistrationCalls calls,
+                LeaseKeeper keeper,
+                Backoff backoff,
+                InstantSource wallClock,
+                News news) {
+            this(scheduler, calls, keeper, backoff, wallClock, news, new Turns());
+        }
+    }
 
     private final Environment env;
     private final RegistrationOptions options;
@@ -85,7 +97,7 @@ public final class KeptRegistration implements LeaseHolder {
         this.desired = new DesiredSpec(spec, env.news().completions());
         this.state = new StateCell(new RegistrationState.Registering(0));
         this.loop = new EndlessLoop(env.scheduler(), this::mend);
-        this.era = new Era(loop, env.backoff());
+        this.era = new Era(loop, env.backoff(), env.turns());
         this.updates = new SpecUpdates(desired, env.calls(), era, this::fence, this::loseLease);
     }
 
@@ -204,6 +216,10 @@ public final class KeptRegistration implements LeaseHolder {
         pending = null;
         updates.stop();
         become(new RegistrationState.Registering(leaseId));
+        era.inTurn(() -> ask(condition, reclaiming));
+    }
+
+    private void ask(RegisterCondition condition, boolean reclaiming) {
         era.during(
                 env.calls().nextId(),
                 id -> {

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +77,32 @@ class KeptRegistrationTest {
             assertThat(state(registration)).isEqualTo(new RegistrationState.Registered(1, 101));
             assertThat(registration.counters().renewals()).isBetween(9L, 11L);
             assertThat(registry.unanswered()).isZero();
+        }
+
+        @Test
+        void ofACrowdOnlySomeAreUnderwayAndWhoIsClosedWhileHeWaitsIsNeverRegistered() {
+            registry.delay(Duration.ofSeconds(1));
+            List<KeptRegistration> crowd =
+                    Stream.generate(() -> start()).limit(3 * Turns.AT_ONCE).toList();
+            KeptRegistration last = start();
+            scheduler.advance(Duration.ofMillis(500));
+            assertThat(registry.sent(RegisterRequest.class)).hasSize(Turns.AT_ONCE);
+            var closed = last.close(CLOSE_TIMEOUT);
+            scheduler.advance(Duration.ofSeconds(4));
+            assertThat(closed).isDone();
+            assertThat(registry.sent(RegisterRequest.class)).hasSameSizeAs(crowd);
+            assertThat(crowd).allMatch(one -> state(one) instanceof RegistrationState.Registered);
+        }
+
+        @Test
+        void aCrowdThatFailsForEverHoldsUpNobody() {
+            registry.onRegister(request ->
+                    request.getRequestId().getSequence() <= 2 * Turns.AT_ONCE ? lost : registry.grant(request));
+            List<KeptRegistration> crowd =
+                    Stream.generate(() -> start()).limit(3 * Turns.AT_ONCE).toList();
+            scheduler.advance(Duration.ofSeconds(1));
+            assertThat(state(crowd.get(0))).isInstanceOf(RegistrationState.Registering.class);
+            assertThat(state(crowd.get(crowd.size() - 1))).isInstanceOf(RegistrationState.Registered.class);
         }
 
         @Test
