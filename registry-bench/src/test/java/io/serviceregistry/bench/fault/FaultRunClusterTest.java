@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.bench.cluster.BuiltNode;
 import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * namespaces, cut off.
  */
 @LongForm
+@Tag("soak")
 class FaultRunClusterTest {
     private static final long SEED = Long.getLong("seed", 20_261);
 

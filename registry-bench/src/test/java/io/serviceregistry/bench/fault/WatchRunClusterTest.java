@@ -6,6 +6,7 @@ import io.serviceregistry.bench.cluster.BuiltNode;
 import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Atomic}, {@code Reliable}, {@code Filtered}, {@code Resumable}, {@code Bookmarkable} and {@code Converges} while nodes are killed.
  */
 @LongForm
+@Tag("soak")
 class WatchRunClusterTest {
     private static final long SEED = Long.getLong("seed", 20_264);
 

@@ -20,6 +20,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @LongForm
+@Tag("soak")
 class SnapshotsUnderFireClusterTest {
     /** A snapshot after each few hundred registrations, and a log that soon no longer reaches back to one who was away. */
     private static final String SNAPSHOTS_ALL_THE_TIME = """

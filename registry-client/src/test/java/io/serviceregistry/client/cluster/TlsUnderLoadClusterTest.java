@@ -30,11 +30,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates, roots and modes change while a cluster serves: no call fails, no lease lapses, a watch misses nothing. */
 @LongForm
+@Tag("soak")
 class TlsUnderLoadClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration CONNECTION_AGE = Duration.ofSeconds(6);

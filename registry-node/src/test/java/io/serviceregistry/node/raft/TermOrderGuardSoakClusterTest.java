@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * writes go on; in the end every member knows every acknowledged write. Longer with {@code -Dsoak.seconds=600}.
  */
 @LongForm
+@Tag("soak")
 class TermOrderGuardSoakClusterTest {
     private static final int WRITERS = 4;
     private static final Duration SOAK = Duration.ofSeconds(Long.getLong("soak.seconds", 10));
