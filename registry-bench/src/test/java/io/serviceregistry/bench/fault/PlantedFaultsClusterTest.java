@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * That fault runs notice what they are for: the same run against nodes that lack one thing each. Runs of minutes, so only
- * with {@code -Dplanted.faults=true}; docs/testing.md has the line.
+ * with {@code -Dplanted.faults=true}, as in {@code .ci/run long}.
  */
 @Tag("planted-faults")
 @EnabledIfSystemProperty(named = "planted.faults", matches = "true")
