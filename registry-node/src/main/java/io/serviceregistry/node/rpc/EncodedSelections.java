@@ -77,7 +77,7 @@ final class EncodedSelections {
         Selection selection = Selection.of(service, choice);
         var unchanging =
                 selection.instances().stream().map(instances::unchanging).toList();
-        long bytes = ENTRY_BYTES;
+        long bytes = ENTRY_BYTES + choice.selector().heapBytes();
         for (var instance : unchanging) {
             bytes += INSTANCE_BYTES + (long) TIMES_ENCODED * instance.size();
         }

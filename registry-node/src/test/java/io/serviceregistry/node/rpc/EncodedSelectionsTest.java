@@ -27,6 +27,7 @@ import io.serviceregistry.proto.v1.Instance;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class EncodedSelectionsTest {
@@ -83,6 +84,23 @@ class EncodedSelectionsTest {
         assertThat(renewed.withoutLeases(whole(renewed))).isSameAs(unchanging);
         assertThat(read(renewed.withLeases(whole(renewed), after)).get(0).getRenewals())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void longSelectorsThatFindNothingTakeRoomToo() {
+        LoggedRegistry registry = LoggedRegistry.started();
+        registry.register("a/i");
+        EncodedSelections kept = new EncodedSelections(new EncodedInstances(), 64 << 10);
+        TreeSet<String> values = new TreeSet<>();
+        for (int i = 0; i < 250; i++) {
+            values.add(Integer.toString(i));
+        }
+        for (int i = 0; i < 500; i++) {
+            Selector selector =
+                    new Selector(List.of(new Selector.Term(Selector.Subject.METADATA, "k" + i, values, false)));
+            kept.of(view(registry).view(), Fixtures.service("a"), new Choice(Filter.ALL, selector, "", 1));
+        }
+        assertThat(kept.size()).isBetween(1, 100);
     }
 
     @Test

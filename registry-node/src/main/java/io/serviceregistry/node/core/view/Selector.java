@@ -3,7 +3,6 @@ package io.serviceregistry.node.core.view;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +35,9 @@ public record Selector(List<Term> terms) {
      * @param values of which the subject must have one; empty for a tag
      * @param negated true when it must not. A metadata entry that is not there has none of the values
      */
-    public record Term(Subject subject, String name, SortedSet<String> values, boolean negated) {
-        public Term {
-            values = new TreeSet<>(values);
+    public record Term(Subject subject, String name, TermValues values, boolean negated) {
+        public Term(Subject subject, String name, SortedSet<String> values, boolean negated) {
+            this(subject, name, TermValues.of(values), negated);
         }
 
         boolean holds(InstanceSpec spec) {
@@ -63,5 +62,14 @@ public record Selector(List<Term> terms) {
             }
         }
         return true;
+    }
+
+    /** What it takes in memory, roughly. Whoever keeps callers' selectors counts this. */
+    public long heapBytes() {
+        long bytes = 0;
+        for (Term term : terms) {
+            bytes += 200 + term.name().length() + term.values().packed().length();
+        }
+        return bytes;
     }
 }

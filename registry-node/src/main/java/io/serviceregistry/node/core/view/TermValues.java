@@ -1,0 +1,25 @@
+package io.serviceregistry.node.core.view;
+
+import java.util.SortedSet;
+
+/**
+ * The values of a term of a {@link Selector}. Each watch keeps its selector, and a set of short strings takes forty times its text.
+ *
+ * @param packed the values in their order, each after a character that is its length
+ */
+public record TermValues(String packed) {
+    static TermValues of(SortedSet<String> values) {
+        StringBuilder packed = new StringBuilder();
+        values.forEach(value -> packed.append((char) value.length()).append(value));
+        return new TermValues(packed.toString());
+    }
+
+    boolean contains(String value) {
+        for (int at = 0; at < packed.length(); at += 1 + packed.charAt(at)) {
+            if (packed.charAt(at) == value.length() && packed.startsWith(value, at + 1)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
