@@ -23,6 +23,7 @@ import io.serviceregistry.node.http.ui.UiRoutes;
 import io.serviceregistry.node.metrics.CallMeters;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.rpc.CallThreads;
 import io.serviceregistry.node.rpc.DirectCalls;
 import io.serviceregistry.node.rpc.GrpcServer;
 import io.serviceregistry.node.rpc.ObservedService;
@@ -65,7 +66,7 @@ record NodeDoors(
                 config.limits(),
                 gate,
                 answers,
-                threads.rpc()));
+                new CallThreads(threads.rpcRenewals(), threads.rpc())));
         HttpPorts http = new HttpPorts(config, tls, rooms);
         http.add(() -> routes(api));
         http.add(config.consul().door(), () -> {

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param renewal the tick of the renewals
  * @param completions where answers are made out of results
  * @param rpc where calls of clients begin
+ * @param rpcRenewals where their renewals by gRPC begin
  * @param watchMarks keeps the watches in order; one thread
  * @param watchFanout sends them what they wait for
  * @param checks decides which checks this node runs, and what it reports of them
@@ -39,6 +40,7 @@ record NodeThreads(
         ScheduledThreadPoolExecutor renewal,
         ExecutorService completions,
         ExecutorService rpc,
+        ExecutorService rpcRenewals,
         ExecutorService watchMarks,
         ExecutorService watchFanout,
         ExecutorService checks,
@@ -71,6 +73,7 @@ record NodeThreads(
                 scheduler(nodeId + "-renewal", faults),
                 pool(named(nodeId + "-completion")),
                 pool(named(nodeId + "-rpc")),
+                pool(named(nodeId + "-rpc-renewals")),
                 Executors.newSingleThreadExecutor(named(nodeId + "-watch-marks")),
                 pool(named(nodeId + "-watch-fanout")),
                 checks(named(nodeId + "-checks")),
@@ -133,6 +136,7 @@ record NodeThreads(
         renewal.shutdownNow();
         completions.shutdownNow();
         rpc.shutdownNow();
+        rpcRenewals.shutdownNow();
         watchMarks.shutdownNow();
         watchFanout.shutdownNow();
         checks.shutdownNow();

@@ -32,7 +32,8 @@ public final class GrpcPort {
     public static final int WINDOW_BYTES = 1 << 20;
 
     /**
-     * So much is read of one connection before answers are written and other connections are read: some forty calls of a client.
+     * So much is read of one connection before answers are written and other connections are read: some forty calls of a client,
+     * with TLS a record of up to 16 KB.
      * Netty would read up to a megabyte first ({@code NioByteUnsafe.read}: 16 times 64 KB). The calls in it take a cold node seconds,
      * in which no lease of another connection would be renewed.
      */

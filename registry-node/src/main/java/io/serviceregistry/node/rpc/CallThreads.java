@@ -5,27 +5,38 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.serviceregistry.node.auth.TokenText;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Where calls begin. Lookups stay on the thread of their connection: gRPC would hand each over three times, for its headers, its
- * message and its end, and that costs more than their work. All others go to {@code pool}, and so does a lookup with a JWT, whose
- * signature takes a millisecond. Registrations come in bursts to nodes that are cold, and renewals must not wait behind them.
+ * message and its end, and that costs more than their work. A lookup with a JWT does not, as a signature takes a millisecond.
+ *
+ * @param renewals for renewals alone: they must not wait behind a burst of registrations, or behind large answers
+ * @param pool for all other calls
  */
-record CallThreads(Executor pool) implements ServerCallExecutorSupplier {
+public record CallThreads(Executor renewals, Executor pool) implements ServerCallExecutorSupplier {
     private static final String LOOKUP =
             DiscoveryServiceGrpc.getDiscoverMethod().getFullMethodName();
+    private static final Set<String> RENEWALS = Set.of(
+            RegistrationServiceGrpc.getRenewMethod().getFullMethodName(),
+            RegistrationServiceGrpc.getKeepAliveMethod().getFullMethodName());
 
     /** Null keeps the server's own executor, which is a direct one. */
     @Override
     public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-        return stays(call.getMethodDescriptor().getFullMethodName(), headers) ? null : pool;
+        return of(call.getMethodDescriptor().getFullMethodName(), headers);
     }
 
-    static boolean stays(String method, Metadata headers) {
+    @Nullable
+    Executor of(String method, Metadata headers) {
+        if (RENEWALS.contains(method)) {
+            return renewals;
+        }
         String shown = headers.get(Callers.AUTHORIZATION);
         boolean mayBeSigned = shown != null && !shown.startsWith("Bearer " + TokenText.PREFIX);
-        return !mayBeSigned && LOOKUP.equals(method);
+        return !mayBeSigned && LOOKUP.equals(method) ? null : pool;
     }
 }

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** The gRPC door for clients, with health and reflection. */
@@ -37,7 +36,7 @@ public final class GrpcServer implements Door {
      * A server that does not listen yet.
      *
      * @param answers for what callers have not taken yet
-     * @param executor where calls of clients begin; it must not be held up by a blocking call
+     * @param threads where calls of clients begin; they must not be held up by a blocking call
      */
     public GrpcServer(
             Listener listener,
@@ -45,7 +44,7 @@ public final class GrpcServer implements Door {
             LimitsConfig limits,
             AdmissionControl admission,
             AnswerRoom answers,
-            Executor executor) {
+            CallThreads threads) {
         this.listener = listener;
         services.add(HealthStatusManager.SERVICE_NAME_ALL_SERVICES);
         NettyServerBuilder builder = GrpcTls.server(
@@ -54,7 +53,7 @@ public final class GrpcServer implements Door {
                         CurrentContext.forClients(listener.tls(), "h2"),
                         next -> new ClientConnections(next, this::isEndless))
                 .directExecutor()
-                .callExecutor(new CallThreads(executor))
+                .callExecutor(threads)
                 .maxInboundMessageSize(limits.maxRequestBytes());
         for (BindableService service : api) {
             builder.addService(ServerInterceptors.intercept(service, new UnseatedCalls()));

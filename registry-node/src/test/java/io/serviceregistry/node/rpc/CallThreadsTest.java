@@ -8,19 +8,27 @@ import org.junit.jupiter.api.Test;
 class CallThreadsTest {
     private static final String DISCOVER = "registry.v1.DiscoveryService/Discover";
 
+    private final CallThreads threads = new CallThreads(renewal -> {}, other -> {});
+
     @Test
     void aSignatureIsNeverCheckedOnTheThreadOfAConnection() {
-        assertThat(CallThreads.stays(DISCOVER, showing("Bearer reg_shop_secret")))
-                .isTrue();
-        assertThat(CallThreads.stays(DISCOVER, showing("Bearer eyJh.eyJz.c2ln")))
-                .isFalse();
+        assertThat(threads.of(DISCOVER, showing("Bearer reg_shop_secret"))).isNull();
+        assertThat(threads.of(DISCOVER, showing("Bearer eyJh.eyJz.c2ln"))).isSameAs(threads.pool());
     }
 
     @Test
     void onlyLookupsStayThere() {
-        assertThat(CallThreads.stays(DISCOVER, new Metadata())).isTrue();
-        assertThat(CallThreads.stays("registry.v1.RegistrationService/Register", new Metadata()))
-                .isFalse();
+        assertThat(threads.of(DISCOVER, new Metadata())).isNull();
+        assertThat(threads.of("registry.v1.RegistrationService/Register", new Metadata()))
+                .isSameAs(threads.pool());
+    }
+
+    @Test
+    void renewalsWaitBehindNothingElse() {
+        assertThat(threads.of("registry.v1.RegistrationService/Renew", new Metadata()))
+                .isSameAs(threads.renewals());
+        assertThat(threads.of("registry.v1.RegistrationService/KeepAlive", new Metadata()))
+                .isSameAs(threads.renewals());
     }
 
     private static Metadata showing(String authorization) {

@@ -47,7 +47,7 @@ class FrozenCallersTest {
             TestedDoor.LIMITS,
             Gates.open(new ManualReadiness()),
             room,
-            Runnable::run);
+            new CallThreads(Runnable::run, Runnable::run));
 
     @BeforeEach
     void start() throws Exception {

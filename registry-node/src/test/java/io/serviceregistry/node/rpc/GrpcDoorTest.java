@@ -523,7 +523,7 @@ class GrpcDoorTest {
                 TestedDoor.LIMITS,
                 door.admission,
                 door.answers,
-                Runnable::run);
+                new CallThreads(Runnable::run, Runnable::run));
         try {
             assertThatThrownBy(second::start)
                     .isInstanceOf(PortInUseException.class)

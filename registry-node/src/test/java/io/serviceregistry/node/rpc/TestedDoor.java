@@ -169,7 +169,12 @@ public final class TestedDoor implements AutoCloseable {
                 new ServiceHistory("local", reads, admission));
         services = PublicApi.of(useCases, admission, CLUSTER, consensus, backupThreads, Runnable::run);
         server = new GrpcServer(
-                loopback("cluster.members[0].grpc", 0), services, limits, admission, answers, Runnable::run);
+                loopback("cluster.members[0].grpc", 0),
+                services,
+                limits,
+                admission,
+                answers,
+                new CallThreads(Runnable::run, Runnable::run));
         peers = new PeerServer(
                 loopback("cluster.members[0].peer", 0),
                 List.of(new PeerGrpcService(
