@@ -1,0 +1,62 @@
+package io.serviceregistry.examples.order;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.serviceregistry.examples.proto.v1.ChargeRequest;
+import io.serviceregistry.examples.proto.v1.ChargeResponse;
+import io.serviceregistry.examples.proto.v1.PaymentServiceGrpc;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Test;
+
+class PaymentCallsTest {
+
+    /** A real kill meets the moment between the end of a connection and gRPC's noticing only by chance. */
+    @Test
+    void aChargeOutlivesAConnectionThatHasJustEnded() throws IOException {
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new FailingAtFirst())
+                .build()
+                .start();
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        server.getListenSockets().get(0))
+                .usePlaintext()
+                .defaultServiceConfig(PaymentCalls.serviceConfig(PaymentCalls.MAX_ATTEMPTS, Duration.ofMinutes(3)))
+                .build();
+        try {
+            assertThat(PaymentServiceGrpc.newBlockingStub(channel).charge(ChargeRequest.getDefaultInstance()))
+                    .isEqualTo(ChargeResponse.getDefaultInstance());
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
+    }
+
+    /** Fails as the calls to a killed instance do, before gRPC has noticed and after; then it charges. */
+    private static final class FailingAtFirst extends PaymentServiceGrpc.PaymentServiceImplBase {
+        private final Queue<Status> failures = new ConcurrentLinkedQueue<>(
+                List.of(Status.UNKNOWN.withDescription("channel closed"), Status.UNAVAILABLE));
+
+        @Override
+        public void charge(ChargeRequest request, StreamObserver<ChargeResponse> answer) {
+            Status failure = failures.poll();
+            if (failure != null) {
+                answer.onError(failure.asException());
+                return;
+            }
+            answer.onNext(ChargeResponse.getDefaultInstance());
+            answer.onCompleted();
+        }
+    }
+}
