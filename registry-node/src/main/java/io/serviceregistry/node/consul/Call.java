@@ -1,6 +1,7 @@
 package io.serviceregistry.node.consul;
 
 import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.http.ObservedRequests;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 record Call(
         ServiceRequestContext context,
         AggregatedHttpRequest request,
+        QueryParams query,
         Caller caller,
         Document.Node node,
         String route,
@@ -35,16 +37,16 @@ record Call(
     }
 
     boolean has(String parameter) {
-        return context.queryParams().contains(parameter);
+        return query.contains(parameter);
     }
 
     /** Empty when it is absent. */
     String parameter(String parameter) {
-        return context.queryParams().get(parameter, "");
+        return query.get(parameter, "");
     }
 
     List<String> parameters(String parameter) {
-        return context.queryParams().getAll(parameter).stream()
+        return query.getAll(parameter).stream()
                 .filter(value -> !value.isEmpty())
                 .distinct()
                 .toList();

@@ -5,11 +5,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.http.GuestQuery;
 import io.serviceregistry.node.http.HttpCallers;
 import io.serviceregistry.node.http.HttpRoutes;
 import io.serviceregistry.node.http.ObservedRequests;
@@ -92,17 +94,18 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
         if (operation.takesName() && name.isEmpty() && !ofKv) {
             throw Refusal.invalid("Missing name or ID (expected: " + operation + ')');
         }
-        Caller caller = caller(context, request.headers());
+        QueryParams query = GuestQuery.of(context);
+        Caller caller = caller(context, query, request.headers());
         String node =
                 parts.group(1) == null ? request.headers().get("x-registry-node", "") : RawPath.name(parts.group(1));
-        Call call = new Call(context, request, caller, node(node, caller), operation.path(), name);
+        Call call = new Call(context, request, query, caller, node(node, caller), operation.path(), name);
         requireHere(call);
         return operation.answer().apply(call);
     }
 
     /** Clients without a token send an empty one. */
-    private static Caller caller(ServiceRequestContext context, RequestHeaders headers) {
-        String token = context.queryParams().get("token", "");
+    private static Caller caller(ServiceRequestContext context, QueryParams query, RequestHeaders headers) {
+        String token = query.get("token", "");
         return HttpCallers.ofGuest(
                 context, token.isBlank() ? String.join(",", headers.getAll("x-consul-token")) : token);
     }

@@ -159,9 +159,7 @@ final class Queries {
                         catalogs.generation(),
                         call.route(),
                         call.name(),
-                        CHOOSING.stream()
-                                .map(call.context().queryParams()::getAll)
-                                .toList(),
+                        CHOOSING.stream().map(call.query()::getAll).toList(),
                         seen.from().rights().shownIn(seen.catalog().namespace()))),
                 UTF_8);
     }

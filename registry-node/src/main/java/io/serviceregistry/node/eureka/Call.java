@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.http.GuestQuery;
 import io.serviceregistry.node.http.HttpCallers;
 import io.serviceregistry.node.http.RawPath;
 import io.serviceregistry.node.service.Caller;
@@ -38,7 +39,7 @@ record Call(Caller caller, RequestHeaders headers, Map<String, String> names, Qu
                 new Caller(caller.address(), BUDGET, caller.credentials()),
                 ctx.request().headers(),
                 names,
-                ctx.queryParams());
+                GuestQuery.of(ctx));
     }
 
     /** Empty when the route has none. */

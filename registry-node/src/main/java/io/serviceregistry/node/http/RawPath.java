@@ -31,7 +31,8 @@ public final class RawPath {
         int end = pathEnd(pathAndQuery);
         String path = FORGED.matcher(withoutSlashAtEnd(pathAndQuery.substring(0, end)))
                 .replaceAll(REPLACEMENT_CHARACTER);
-        return DOT_BEFORE_DOT.matcher(path).replaceAll("$1" + MARK).replace(";", "%3B") + pathAndQuery.substring(end);
+        return DOT_BEFORE_DOT.matcher(path).replaceAll("$1" + MARK).replace(";", "%3B")
+                + GuestQuery.guarded(path, pathAndQuery.substring(end));
     }
 
     private static String withoutSlashAtEnd(String path) {

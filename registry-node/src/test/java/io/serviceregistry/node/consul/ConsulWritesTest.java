@@ -11,11 +11,13 @@ import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.http.LooseQueries;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.rpc.TestedDoor;
 import io.serviceregistry.node.service.Action;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -67,6 +69,23 @@ class ConsulWritesTest {
                         spec.zone(),
                         spec.weight()))
                 .hasToString("[127.0.0.1/a/b%20%C3%BC, https://[fd00::7]:443, [a, z], eu, 700]");
+    }
+
+    @Test
+    void aHeartbeatCountsWhateverItsNoteHolds() throws Exception {
+        agent.register(WEB);
+        for (String base : List.of("/v1", "/_node/127.0.0.1/v1")) {
+            for (Map.Entry<String, String> note : LooseQueries.VALUES.entrySet()) {
+                agent.put("agent/check/fail/service:web");
+                String target = base + "/agent/check/pass/service:web?note=" + note.getKey();
+
+                assertThat(LooseQueries.put(agent.http.port(), target))
+                        .as(target)
+                        .contains("200");
+                assertThat(agent.spec("web").checks().get(0).output()).isEqualTo(note.getValue());
+            }
+        }
+        assertThat(agent.ask("GET health/service/web?tag=../a")).isEqualTo("200 []");
     }
 
     @Test

@@ -11,11 +11,13 @@ import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.eureka.EurekaClient.Answer;
+import io.serviceregistry.node.http.LooseQueries;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.LoggedRegistry;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
@@ -169,6 +171,21 @@ class LifecycleTest {
                 })
                 .join();
         assertThat(door.stored("orders/a").metadata()).containsOnlyKeys("quicker", "slower");
+    }
+
+    @Test
+    void metadataInAQueryMayHoldAnyText() throws Exception {
+        client.register("ORDERS/a", "");
+        int port = URI.create(door.origin()).getPort();
+        for (String base : List.of("/eureka", "/v2")) {
+            for (Map.Entry<String, String> value : LooseQueries.VALUES.entrySet()) {
+                String target = base + "/apps/ORDERS/a/metadata?k=" + value.getKey() + "&whole-query=1";
+
+                assertThat(LooseQueries.put(port, target)).as(target).contains("200");
+                assertThat(door.stored("orders/a").metadata())
+                        .isEqualTo(Map.of("k", value.getValue(), "whole-query", "1"));
+            }
+        }
     }
 
     @Test
