@@ -19,6 +19,7 @@ import io.serviceregistry.node.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -103,15 +104,16 @@ final class EurekaRoutes implements HttpRoutes {
                 .thenApply(status -> Answers.empty(status).toHttpResponse());
     }
 
-    private CompletableFuture<HttpResponse> fetch(Call call, Kind kind) {
+    private CompletableFuture<HttpResponse> fetch(Call call, Kind kind, ScheduledExecutorService timer) {
         String name = kind == Kind.INSTANCE
                 ? EurekaMapper.key(namespace, "", call.name("id")).instanceId()
                 : call.name("vip");
         Question question = new Question(kind, call.name("app"), name);
         return useCases.pastChanges()
                 .namespace(call.caller(), namespace, StoredInstance.LOCAL)
-                .thenCompose(view -> fetches.answer(question, Format.accepted(call.headers()), call.takesGzip(), view)
-                        .thenApply(answer -> AgeHeader.on(answer.toHttpResponse(), view.from())));
+                .thenCompose(
+                        view -> fetches.answer(question, Format.accepted(call.headers()), call.takesGzip(), view, timer)
+                                .thenApply(answer -> AgeHeader.on(answer.toHttpResponse(), view.from())));
     }
 
     private Lifecycle instance(Call call) {
@@ -124,7 +126,11 @@ final class EurekaRoutes implements HttpRoutes {
     }
 
     private void get(ServerBuilder server, String path, Kind kind) {
-        route(server, HttpMethod.GET, path, (ctx, call) -> fetch(call, kind));
+        route(
+                server,
+                HttpMethod.GET,
+                path,
+                (ctx, call) -> fetch(call, kind, ctx.eventLoop().withoutContext()));
     }
 
     private static void change(

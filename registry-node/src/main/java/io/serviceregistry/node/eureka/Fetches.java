@@ -10,6 +10,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.service.NamespaceView;
 import io.serviceregistry.node.service.StatePoint;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Makes each answer once for all who ask the same and may see the same, on a thread of its own. An answer is never older than the view
@@ -25,6 +29,9 @@ import java.util.concurrent.Executor;
 final class Fetches {
     /** Different answers that wait to be made. */
     static final int MAX_WAITING = 4_096;
+
+    /** Netflix' client waits eight seconds, and should hear before that it is to try another node. */
+    static final Duration MAX_WAIT = Duration.ofSeconds(7);
 
     private static final int BYTES_OF_AN_ENTRY = 1_024;
 
@@ -50,10 +57,11 @@ final class Fetches {
         this.made = new Kept<>(maxBytes);
     }
 
+    /** {@code timer} ends a wait that is too long. */
     CompletableFuture<AggregatedHttpResponse> answer(
-            Question question, Format format, boolean gzip, NamespaceView view) {
+            Question question, Format format, boolean gzip, NamespaceView view, ScheduledExecutorService timer) {
         Key key = new Key(question, format, gzip, view.audience());
-        return findMade(key, view).map(CompletableFuture::completedFuture).orElseGet(() -> waitFor(key, view));
+        return findMade(key, view).map(CompletableFuture::completedFuture).orElseGet(() -> waitFor(key, view, timer));
     }
 
     private Optional<AggregatedHttpResponse> findMade(Key key, NamespaceView view) {
@@ -67,26 +75,47 @@ final class Fetches {
         return key.question().version(state.revision(), state.timeMillis());
     }
 
-    private synchronized CompletableFuture<AggregatedHttpResponse> waitFor(Key key, NamespaceView view) {
+    private synchronized CompletableFuture<AggregatedHttpResponse> waitFor(
+            Key key, NamespaceView view, ScheduledExecutorService timer) {
         Waiting others = waiting.get(key);
         if (others == null && waiting.size() == MAX_WAITING) {
             return completedFuture(
                     Answers.error(HttpStatus.SERVICE_UNAVAILABLE, MAX_WAITING + " different fetches wait already"));
         }
         CompletableFuture<AggregatedHttpResponse> answer =
-                others == null ? CompletableFuture.supplyAsync(() -> serve(key), thread) : others.answer();
-        if (others == null || version(key, view) > version(key, others.view())) {
-            waiting.put(key, new Waiting(view, answer));
+                others == null || others.answer().isDone() ? withDeadline(timer) : others.answer();
+        if (others == null) {
+            thread.execute(() -> serve(key));
         }
+        NamespaceView newest =
+                others == null || version(key, view) > version(key, others.view()) ? view : others.view();
+        waiting.put(key, new Waiting(newest, answer));
         return answer;
     }
 
-    private AggregatedHttpResponse serve(Key key) {
-        NamespaceView view;
+    private static CompletableFuture<AggregatedHttpResponse> withDeadline(ScheduledExecutorService timer) {
+        CompletableFuture<AggregatedHttpResponse> answer = new CompletableFuture<>();
+        Future<?> deadline = timer.schedule(
+                () -> answer.complete(Answers.error(
+                        HttpStatus.SERVICE_UNAVAILABLE,
+                        "the answer was not made within " + MAX_WAIT.toSeconds() + " s")),
+                MAX_WAIT.toMillis(),
+                TimeUnit.MILLISECONDS);
+        var unused = answer.whenComplete((given, failure) -> deadline.cancel(false));
+        return answer;
+    }
+
+    /** Passes over what nobody waits for any more. An answer that was begun is kept for the next attempt. */
+    private void serve(Key key) {
+        Waiting readers;
         synchronized (this) {
-            view = Objects.requireNonNull(waiting.remove(key)).view();
+            readers = Objects.requireNonNull(waiting.remove(key));
         }
-        return findMade(key, view).orElseGet(() -> make(key, view));
+        if (!readers.answer().isDone()) {
+            NamespaceView view = readers.view();
+            var unused = readers.answer()
+                    .completeAsync(() -> findMade(key, view).orElseGet(() -> make(key, view)), Runnable::run);
+        }
     }
 
     private AggregatedHttpResponse make(Key key, NamespaceView view) {

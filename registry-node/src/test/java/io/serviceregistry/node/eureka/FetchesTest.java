@@ -14,6 +14,8 @@ import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.eureka.EurekaClient.Answer;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.Gates;
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ManualScheduler;
 import io.serviceregistry.node.testkit.Seeds;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -35,6 +37,7 @@ class FetchesTest {
     private final TestedEureka door = new TestedEureka();
 
     private final EurekaClient client = door.client;
+    private final ManualClock clock = new ManualClock();
 
     @Test
     void everyBasePathServesWithAnySlashes() {
@@ -170,6 +173,23 @@ class FetchesTest {
     }
 
     @Test
+    void aReaderThatWaitsTooLongIsSentOnAndCostsNothingMore() {
+        Queue<Runnable> thread = new ArrayDeque<>();
+        Fetches fetches = new Fetches(thread::add, 1 << 20);
+        door.register(spec("orders/a"));
+        var late = List.of(fetch(fetches, "orders"), fetch(fetches, "billing"));
+        clock.advance(Fetches.MAX_WAIT);
+        late.forEach(each -> assertThat(each)
+                .isCompletedWithValueMatching(answer -> answer.status().code() == 503));
+
+        var again = fetch(fetches, "orders");
+        assertThat(thread).hasSize(2);
+        thread.forEach(Runnable::run);
+        assertThat(again).isCompletedWithValueMatching(answer -> answer.status().code() == 200);
+        assertThat(fetch(fetches, "billing")).as("was never made").isNotDone();
+    }
+
+    @Test
     void sizeAndNumberOfAnswersAreBounded() {
         Queue<Runnable> thread = new ArrayDeque<>();
         Fetches fetches = new Fetches(thread::add, 100);
@@ -198,7 +218,12 @@ class FetchesTest {
     }
 
     private CompletableFuture<AggregatedHttpResponse> fetch(Fetches fetches, String app) {
-        return fetches.answer(new Question(Question.Kind.APP, app, ""), Format.JSON, false, door.local.view());
+        return fetches.answer(
+                new Question(Question.Kind.APP, app, ""),
+                Format.JSON,
+                false,
+                door.local.view(),
+                new ManualScheduler(clock));
     }
 
     private static Map<String, JsonNode> byName(Answer answer) {
