@@ -3,12 +3,14 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.node.consul.ConsulRights;
 import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.service.Action;
 import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.Right;
 import io.serviceregistry.node.testkit.Right.Verdict;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every HTTP route of a closed node, with the right that it needs and what it asks the gate for. One that is not here fails the build. */
 class RoutesAtTheGateClusterTest {
-    /** Route, right, action, a good body. {@code SERVICE} is the path of a service, {@code _} a name. */
+    /** Route, right, action, a good body. {@code SERVICE} is the path of a service, {@code _} a name. Consul's are in {@link ConsulRights}. */
     private static final String TABLE = """
             POST   /register                          REGISTER  REGISTER ORDERS
             POST   /heartbeat                         REGISTER  RENEW    ORDERS
@@ -106,13 +108,15 @@ class RoutesAtTheGateClusterTest {
     @Test
     void eachServesWhoHasItsRightAndNobodyElse(@TempDir Path directory) throws Exception {
         Path operators = Files.writeString(directory.resolve("operators"), "root " + Gates.hash("root"));
-        String closed = "auth: {mode: closed, operators: " + operators + "}\neureka: {enabled: true}";
+        String closed =
+                "auth: {mode: closed, operators: " + operators + "}\neureka: {enabled: true}\nconsul: {enabled: true}";
         List<String[]> rows = TABLE.replace("SERVICE", "/v1/namespaces/_/services/_")
                 .lines()
                 .map(line -> line.split(" +", 5))
                 .toList();
         try (NodesInOneJvm nodes = new NodesInOneJvm(1, directory, closed, id -> witnessed)) {
             assertThat(nodes.routes("n1").stream()
+                            .filter(route -> !ConsulRights.ROUTES.contains(route))
                             .map(RoutesAtTheGateClusterTest::asInTheTable)
                             .distinct())
                     .containsExactlyInAnyOrderElementsOf(rows.stream()
@@ -127,6 +131,10 @@ class RoutesAtTheGateClusterTest {
             for (String[] row : rows) {
                 tryAllCallers(http, row);
             }
+            ConsulRights.tryAllCallers((token, method, path, body) -> {
+                HttpResponse<String> answer = http.showing(token).send(method, "n1", "/_node/host" + path, body);
+                return answer.statusCode() + " " + answer.body();
+            });
         }
     }
 

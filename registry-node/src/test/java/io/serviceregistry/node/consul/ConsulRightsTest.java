@@ -18,41 +18,6 @@ import org.junit.jupiter.api.Test;
 
 /** The door of a closed registry. */
 class ConsulRightsTest {
-    /** The right, and a good request, of every operation. */
-    private static final String TABLE = """
-            REGISTER  PUT agent/service/register {'Name':'a'}
-            REGISTER  PUT agent/check/register {'Name':'a','ServiceID':'a','TTL':'9s'}
-            REGISTER  PUT agent/check/pass/a
-            REGISTER  PUT agent/check/warn/a
-            REGISTER  PUT agent/check/fail/a
-            REGISTER  PUT agent/check/update/a {'Status':'passing'}
-            REGISTER  PUT agent/check/deregister/a
-            REGISTER  PUT agent/service/maintenance/a?enable=true
-            REGISTER  PUT agent/maintenance?enable=true
-            REGISTER  PUT agent/service/deregister/a
-            REGISTER  PUT catalog/register {'Node':'n','Address':'h','Service':{'Service':'a'}}
-            REGISTER  PUT catalog/deregister {'Node':'n'}
-            ANY_GRANT GET agent/services
-            ANY_GRANT GET agent/checks
-            ANY_GRANT GET agent/service/a
-            ANY_GRANT GET agent/health/service/id/a
-            ANY_GRANT GET agent/health/service/name/a
-            ANY_GRANT GET agent/self
-            ANY_GRANT GET agent/members
-            PUBLIC    GET status/leader
-            ANY_GRANT GET status/peers
-            ANY_GRANT GET catalog/datacenters
-            NOTHING   GET catalog/services
-            DISCOVER  GET catalog/service/a
-            DISCOVER  GET catalog/nodes
-            DISCOVER  GET catalog/node/a
-            DISCOVER  GET health/service/a
-            DISCOVER  GET health/checks/a
-            DISCOVER  GET health/node/a
-            DISCOVER  GET health/state/any
-            ANY_GRANT GET kv/a
-            """;
-
     private final Agent agent = new Agent();
 
     ConsulRightsTest() throws Exception {
@@ -70,22 +35,14 @@ class ConsulRightsTest {
     }
 
     @Test
-    void eachOperationServesWhoHasItsRightAndNobodyElse() {
+    void eachOperationServesWhoHasItsRightAndNobodyElse() throws Exception {
         agent.node.operate(Right.grants().toArray(Command[]::new));
         assertThat(((ConsulRoutes) agent.door.routes()).operations())
-                .hasSameSizeAs(TABLE.lines().toList())
-                .allSatisfy(operation -> assertThat(TABLE).contains(operation.method() + " " + operation.path()));
-        TABLE.lines()
-                .map(line -> line.split(" +", 2))
-                .forEach(row -> Right.valueOf(row[0]).verdicts().forEach((token, verdict) -> {
-                    boolean asOwner = row[1].contains("health/checks") && verdict == Right.Verdict.DENIED;
-                    assertThat(agent.ask(row[1], "X-Consul-Token", token))
-                            .as("%s by %s", row[1], token)
-                            .matches(
-                                    verdict == Right.Verdict.LET_IN || asOwner
-                                            ? "(200|404) .*"
-                                            : "403 Permission denied.*");
-                }));
+                .hasSameSizeAs(ConsulRights.TABLE.lines().toList())
+                .allSatisfy(operation ->
+                        assertThat(ConsulRights.TABLE).contains(operation.method() + " " + operation.path()));
+        ConsulRights.tryAllCallers(
+                (token, method, path, body) -> agent.ask(method + ' ' + path + ' ' + body, "X-Consul-Token", token));
     }
 
     @Test

@@ -1,0 +1,78 @@
+package io.serviceregistry.node.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.testkit.Right;
+import io.serviceregistry.node.testkit.Right.Verdict;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Who may do what at this door. {@link ConsulRightsTest} fails for an operation that is not here. */
+public final class ConsulRights {
+    /** What the HTTP server knows of this door: behind each of these the door finds the operation itself. */
+    public static final List<String> ROUTES = Stream.concat(
+                    Stream.of("/_node/*"),
+                    ConsulRoutes.ROOTS.stream().flatMap(root -> Stream.of("/v1/" + root, "/v1/" + root + "/*")))
+            .toList();
+
+    /** The right, and a good request, of every operation. */
+    static final String TABLE = """
+            REGISTER  PUT agent/service/register {'Name':'a'}
+            REGISTER  PUT agent/check/register {'Name':'a','ServiceID':'a','TTL':'9s'}
+            REGISTER  PUT agent/check/pass/a
+            REGISTER  PUT agent/check/warn/a
+            REGISTER  PUT agent/check/fail/a
+            REGISTER  PUT agent/check/update/a {'Status':'passing'}
+            REGISTER  PUT agent/check/deregister/a
+            REGISTER  PUT agent/service/maintenance/a?enable=true
+            REGISTER  PUT agent/maintenance?enable=true
+            REGISTER  PUT agent/service/deregister/a
+            REGISTER  PUT catalog/register {'Node':'n','Address':'h','Service':{'Service':'a'}}
+            REGISTER  PUT catalog/deregister {'Node':'n'}
+            ANY_GRANT GET agent/services
+            ANY_GRANT GET agent/checks
+            ANY_GRANT GET agent/service/a
+            ANY_GRANT GET agent/health/service/id/a
+            ANY_GRANT GET agent/health/service/name/a
+            ANY_GRANT GET agent/self
+            ANY_GRANT GET agent/members
+            PUBLIC    GET status/leader
+            ANY_GRANT GET status/peers
+            ANY_GRANT GET catalog/datacenters
+            NOTHING   GET catalog/services
+            DISCOVER  GET catalog/service/a
+            DISCOVER  GET catalog/nodes
+            DISCOVER  GET catalog/node/a
+            DISCOVER  GET health/service/a
+            DISCOVER  GET health/checks/a
+            DISCOVER  GET health/node/a
+            DISCOVER  GET health/state/any
+            ANY_GRANT GET kv/a
+            """;
+
+    /** A client of a closed registry that has {@link Right#grants}. */
+    public interface Client {
+        /** Status and body, with a space between them. */
+        String ask(String token, String method, String path, String body) throws Exception;
+    }
+
+    private ConsulRights() {}
+
+    /** Each operation without a token, with a wrong one, without its right and with it. */
+    public static void tryAllCallers(Client client) throws Exception {
+        for (String line : TABLE.lines().toList()) {
+            String[] row = (line.replace('\'', '"') + ' ').split(" +", 4);
+            for (Map.Entry<String, Verdict> caller :
+                    Right.valueOf(row[0]).verdicts().entrySet()) {
+                boolean asOwner = row[2].startsWith("health/checks") && caller.getValue() == Verdict.DENIED;
+                assertThat(client.ask(caller.getKey(), row[1], "/v1/" + row[2], row[3]))
+                        .as("%s by %s", line, caller.getKey())
+                        .matches(
+                                caller.getValue() == Verdict.LET_IN || asOwner
+                                        ? "(200|404) .*"
+                                        : "403 Permission denied.*");
+            }
+        }
+    }
+}
