@@ -1,5 +1,6 @@
 package io.serviceregistry.node.consul;
 
+import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.service.Fitting;
 
@@ -7,9 +8,21 @@ import io.serviceregistry.node.service.Fitting;
  * Consul's usual weight is 1 and the registry's is 100, and one service may have instances of both. So Consul's count a hundredfold, and
  * are shown as they were given unless that would spoil the ratios within the service.
  */
-record Weights(int passing, int warning) {
+public record Weights(int passing, int warning) {
     private static final int UNIT = InstanceSpec.DEFAULT_WEIGHT;
     private static final int MAX_OF_CONSUL = 65_535;
+
+    /** The weight of an instance in the registry's units; while a check warns, in the ratio that it gave Consul, and so perhaps 0. */
+    public static int inForce(InstanceSpec spec) {
+        if (!spec.origin().door().equals(Document.DOOR)
+                || spec.checks().stream().noneMatch(check -> check.status() == CheckStatus.WARNING)) {
+            return spec.weight();
+        }
+        Document.Service given = Document.of(spec).service();
+        return given.warning() == 0
+                ? 0
+                : (int) Fitting.weight((long) spec.weight() * given.warning() / given.passing());
+    }
 
     static long inTheRegistry(long passing) {
         return Fitting.weight(passing * UNIT);

@@ -1,9 +1,12 @@
 package io.serviceregistry.node.dns;
 
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Set;
 
 /** All that one name has. */
 record Records(List<Target> targets, Map<RecordType, List<Host>> hosts) {
@@ -19,15 +22,23 @@ record Records(List<Target> targets, Map<RecordType, List<Host>> hosts) {
     static Records of(List<Target> all, int weightScale) {
         int heaviest = all.stream().mapToInt(Target::weight).max().orElse(1);
         double scale = Math.min(weightScale, MAX_WEIGHT / (double) heaviest);
-        Map<Map.Entry<Host, Integer>, Target> distinct = new LinkedHashMap<>();
+        List<Target> targets = new ArrayList<>(all.size());
+        Map<RecordType, List<Host>> hosts = new EnumMap<>(RecordType.class);
+        // Questions wait for this after each change. Most hosts have one port, and cost one look into a map that never
+        // grows.
+        Map<Host, Target> firstOfHost = new HashMap<>(2 * all.size());
+        Set<Map.Entry<Host, Integer>> furtherPorts = new HashSet<>();
         for (Target target : all) {
-            int weight = (int) Math.max(1, Math.round(target.weight() * scale));
-            distinct.putIfAbsent(
-                    Map.entry(target.host(), target.port()), new Target(target.host(), target.port(), weight));
+            Host host = target.host();
+            Target first = firstOfHost.putIfAbsent(host, target);
+            if (first == null) {
+                hosts.computeIfAbsent(host.type(), type -> new ArrayList<>()).add(host);
+            }
+            if (first == null || (first.port() != target.port() && furtherPorts.add(Map.entry(host, target.port())))) {
+                targets.add(target.scaled(scale));
+            }
         }
-        return new Records(
-                List.copyOf(distinct.values()),
-                all.stream().map(Target::host).distinct().collect(Collectors.groupingBy(Host::type)));
+        return new Records(targets, hosts);
     }
 
     List<Host> hosts(RecordType type) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.dns;
 
+import io.serviceregistry.node.consul.Weights;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.service.EndpointUri;
@@ -17,6 +18,11 @@ record Target(Host host, int port, int weight) {
                 .findFirst()
                 .orElse(spec.endpoints().get(0));
         EndpointUri uri = EndpointUri.of(endpoint.uri());
-        return Host.of(uri.host()).map(host -> new Target(host, uri.port(), spec.weight()));
+        return Host.of(uri.host()).map(host -> new Target(host, uri.port(), Weights.inForce(spec)));
+    }
+
+    /** Only 0 becomes 0, which takes an instance out of a proxy's turn. */
+    Target scaled(double scale) {
+        return weight == 0 || scale == 1 ? this : new Target(host, port, (int) Math.max(1, Math.round(weight * scale)));
     }
 }

@@ -6,8 +6,11 @@ import static io.serviceregistry.node.dns.Messages.withEdns;
 import static io.serviceregistry.node.dns.TestedZone.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.dns.Messages.Answer;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -71,6 +74,29 @@ class AnswersTest {
 
         assertThat(zone.ask("A", ORDERS).answers()).singleElement().asString().matches(".* 0 CNAME [ab].example.");
         assertThat(zone.ask("CNAME", ORDERS).answers()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"consul, 3, 600", "consul, 0, 0", "consul, 20, 4000", "eureka, 3, 2000"})
+    void anInstanceOfConsulHasItsWarningWeightWhileACheckWarns(String door, int warning, int weight) {
+        zone = new TestedZone(Map.of("REGISTRY_DNS_WEIGHT_SCALE", "2"));
+        zone.apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
+        zone.register(instance("orders", "a", "a")
+                .weight(1_000)
+                .checks(List.of(Fixtures.check("ttl", CheckStatus.WARNING)))
+                .origin(new Origin(door, "{\"service\": {\"passing\": 10, \"warning\": " + warning + "}}")));
+        assertThat(zone.ask("SRV", ORDERS).data()).containsExactly("1 " + weight + " 80 a.");
+
+        zone.apply(Fixtures.report("orders/a", "ttl", CheckStatus.PASSING, ""));
+        assertThat(zone.ask("SRV", ORDERS).data()).containsExactly("1 2000 80 a.");
+    }
+
+    @Test
+    void eachHostAndEachOfItsPortsIsListedOnce() {
+        IntStream.range(0, 6).forEach(i -> zone.register(instance("orders", "i" + i, "10.0.0.1:" + (80 + i % 3))));
+
+        assertThat(zone.ask("SRV", ORDERS).data()).hasSize(3).doesNotHaveDuplicates();
+        assertThat(zone.ask("A", ORDERS).data()).hasSize(1);
     }
 
     @Test
