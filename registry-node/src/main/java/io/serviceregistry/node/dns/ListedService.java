@@ -11,6 +11,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class ListedService {
     private final Map<String, Records> records = new HashMap<>();
     private int size;
 
-    /** Only the addresses that {@code former} has not read are read. */
+    /** Only the addresses that {@code former} has not read are read, and its records stay where a change has not touched them. */
     ListedService(ServiceView service, DnsConfig config, @Nullable ListedService former) {
         List<InstanceView> instances = service.instances();
         this.service = service;
@@ -35,11 +36,16 @@ final class ListedService {
             InstanceSpec spec = instance.instance().spec();
             size += 1 + spec.tags().size();
             if (isListed(instance)) {
-                Optional.ofNullable(former)
-                        .map(known -> known.bySpec.get(spec))
-                        .or(() -> Target.of(spec))
-                        .ifPresent(target -> add(spec, target));
+                Target known = former == null ? null : former.bySpec.get(spec);
+                if (known != null) {
+                    add(spec, known);
+                } else {
+                    Target.of(spec).ifPresent(target -> add(spec, target));
+                }
             }
+        }
+        if (former != null) {
+            keepRecordsOf(former);
         }
     }
 
@@ -56,6 +62,14 @@ final class ListedService {
     Optional<Records> find(String tag) {
         return Optional.ofNullable(byTag.get(tag))
                 .map(targets -> records.computeIfAbsent(tag, first -> Records.of(targets, config.weightScale())));
+    }
+
+    private void keepRecordsOf(ListedService former) {
+        former.records.forEach((tag, made) -> {
+            if (Objects.equals(byTag.get(tag), former.byTag.get(tag))) {
+                records.put(tag, made);
+            }
+        });
     }
 
     private void add(InstanceSpec spec, Target target) {
