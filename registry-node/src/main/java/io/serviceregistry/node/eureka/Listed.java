@@ -9,6 +9,9 @@ import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.StatusOverride;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +33,11 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
     /** What clients keep an instance by. Services that differ in letter case alone are one application to them. */
     record Name(String app, String id) implements Comparable<Name> {
         static Name of(InstanceKey key) {
-            return new Name(key.service().service().toUpperCase(Locale.ROOT), key.instanceId());
+            return new Name(appOf(key.service().service()), key.instanceId());
+        }
+
+        static String appOf(String service) {
+            return service.toUpperCase(Locale.ROOT);
         }
 
         @Override
@@ -43,18 +51,32 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
     record Version(long leaseId, long revision, boolean held, int weightUnit, boolean deleted) {}
 
     /** Each name once, in order. Weights keep their ratios: they are divided only where all of an application can be. */
-    static SortedMap<Name, Listed> all(Stream<InstanceView> instances) {
-        SortedMap<Name, Listed> all = new TreeMap<>();
+    static List<Listed> inOrder(Stream<InstanceView> instances) {
+        List<Listed> all = new ArrayList<>();
+        Map<String, String> apps = new HashMap<>();
         Set<String> finelyWeighted = new HashSet<>();
         instances.filter(Listed::canBeShown).forEach(view -> {
-            Name name = Name.of(view.instance().key());
-            all.put(name, new Listed(name, view, InstanceSpec.DEFAULT_WEIGHT, false));
+            InstanceKey key = view.instance().key();
+            String app = apps.computeIfAbsent(key.service().service(), Name::appOf);
+            all.add(new Listed(new Name(app, key.instanceId()), view, InstanceSpec.DEFAULT_WEIGHT, false));
             if (isFinelyWeighted(view)) {
-                finelyWeighted.add(name.app());
+                finelyWeighted.add(app);
             }
         });
-        all.replaceAll((name, listed) ->
-                finelyWeighted.contains(name.app()) ? new Listed(name, listed.view, 1, false) : listed);
+        all.sort(Comparator.comparing(Listed::name)); // one pass, unless letter case changes the catalog's order
+        return IntStream.range(0, all.size())
+                .filter(i -> i == all.size() - 1 || all.get(i).name.compareTo(all.get(i + 1).name) != 0)
+                .mapToObj(all::get)
+                .map(listed -> finelyWeighted.contains(listed.name.app())
+                        ? new Listed(listed.name, listed.view, 1, false)
+                        : listed)
+                .toList();
+    }
+
+    /** Those of {@link #inOrder} by name. */
+    static SortedMap<Name, Listed> all(Stream<InstanceView> instances) {
+        SortedMap<Name, Listed> all = new TreeMap<>();
+        inOrder(instances).forEach(listed -> all.put(listed.name, listed));
         return all;
     }
 

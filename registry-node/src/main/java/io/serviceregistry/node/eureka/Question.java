@@ -55,11 +55,11 @@ record Question(Kind kind, String app, String name) {
                 apps.add(service.service());
             }
         });
-        SortedMap<Listed.Name, Listed> all = Listed.all(view.instances(apps::contains));
+        List<Listed> all = Listed.inOrder(view.instances(apps::contains));
         if (kind == Kind.DELTA) {
             return delta(view, all);
         }
-        List<Listed> wanted = all.values().stream().filter(this::wants).toList();
+        List<Listed> wanted = all.stream().filter(this::wants).toList();
         return new Found(wanted, hash(wanted), view.from().state().revision());
     }
 
@@ -85,7 +85,7 @@ record Question(Kind kind, String app, String name) {
      * What has come or changed is read from the state, like the hash, so any node knows it. Removals are in the history, which a node
      * lacks after a snapshot. A client that misses one has an instance too many for the hash, and fetches everything.
      */
-    private static Found delta(NamespaceView view, SortedMap<Listed.Name, Listed> all) {
+    private static Found delta(NamespaceView view, List<Listed> all) {
         long sinceMillis = view.from().state().timeMillis() - DELTA_MILLIS;
         NamespaceView.Recent recent = view.changesSince(sinceMillis);
         SortedMap<Listed.Name, Listed> delta = Listed.before(recent.changes());
@@ -93,14 +93,15 @@ record Question(Kind kind, String app, String name) {
                 .filter(change -> Listed.isFinelyWeighted(change.before()) != Listed.isFinelyWeighted(change.after()))
                 .map(change -> Listed.Name.of(change.key()).app())
                 .collect(Collectors.toSet());
-        all.forEach((name, listed) -> {
+        all.forEach(listed -> {
+            Listed.Name name = listed.name();
             if (listed.instance().modifiedAtMillis() >= sinceMillis
                     || delta.containsKey(name)
                     || reweighted.contains(name.app())) {
                 delta.put(name, listed);
             }
         });
-        return new Found(delta.values(), hash(all.values()), recent.revision());
+        return new Found(delta.values(), hash(all), recent.revision());
     }
 
     private static String hash(Collection<Listed> instances) {
