@@ -35,6 +35,7 @@ import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.core.model.StateReport;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -229,7 +230,7 @@ public final class RandomLog {
         Origin origin = oneIn(2) ? Origin.NONE : new Origin("door", "" + random.nextInt(2));
         long leaseId = oneIn(6) ? leaseId(image) : UpdateInstance.ANY;
         List<Check> checks = oneIn(2) ? List.of(richCheck("disk")) : List.of(richCheck("port"), richCheck("disk"));
-        return switch (random.nextInt(4)) {
+        return switch (random.nextInt(5)) {
             case 0 ->
                 Fixtures.register(spec().toBuilder()
                         .key(key)
@@ -246,10 +247,25 @@ public final class RandomLog {
                         oneOf(List.of(CheckStatus.values())),
                         "" + random.nextInt(2),
                         oneIn(2) ? null : probe());
+            case 3 -> registerAtRevision(image);
             default ->
                 new RemoveCritical(
                         proposerTerm(), seen(image).stream().map(LeaseRef::id).toList());
         };
+    }
+
+    /** As doors register what they have read: at the instance's revision, at another one, or after it has gone. */
+    private RegisterInstance registerAtRevision(StateImage image) {
+        InstanceSpec spec = spec();
+        long revision = new CatalogView(image)
+                .find(spec.key())
+                .map(there -> there.instance().modifiedRevision())
+                .orElse(1L);
+        return new RegisterInstance(
+                spec,
+                oneOf(List.of(Condition.values())),
+                oneIn(2) ? leaseId(image) : 0,
+                number(oneIn(2) ? revision : revision - 1 + random.nextInt(3)));
     }
 
     private Check richCheck(String name) {
