@@ -47,6 +47,10 @@ record Call(Caller caller, RequestHeaders headers, Map<String, String> names, Qu
         return names.getOrDefault(place, "");
     }
 
+    String id() {
+        return names.containsKey("node") ? name("node") + '/' + name("id") : name("id");
+    }
+
     boolean isOfPeer() {
         return Boolean.parseBoolean(headers.get(EurekaPeer.REPLICATION));
     }

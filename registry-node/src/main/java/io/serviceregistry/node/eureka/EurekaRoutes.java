@@ -23,6 +23,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Eureka's REST operations. Reads are answered from what this node has, so they go on without a majority. A node that has not caught up
@@ -106,7 +107,7 @@ final class EurekaRoutes implements HttpRoutes {
 
     private CompletableFuture<HttpResponse> fetch(Call call, Kind kind, ScheduledExecutorService timer) {
         String name = kind == Kind.INSTANCE
-                ? EurekaMapper.key(namespace, "", call.name("id")).instanceId()
+                ? EurekaMapper.key(namespace, "", call.id()).instanceId()
                 : call.name("vip");
         Question question = new Question(kind, call.name("app"), name);
         return useCases.pastChanges()
@@ -117,7 +118,7 @@ final class EurekaRoutes implements HttpRoutes {
     }
 
     private Lifecycle instance(Call call) {
-        return instance(call, call.name("app"), call.name("id"), call.isOfPeer());
+        return instance(call, call.name("app"), call.id(), call.isOfPeer());
     }
 
     private Lifecycle instance(Call call, String app, String id, boolean ofPeer) {
@@ -166,13 +167,20 @@ final class EurekaRoutes implements HttpRoutes {
         return HttpResponse.of(answer.thenApply(AggregatedHttpResponse::toHttpResponse));
     }
 
+    /** The id of an instance of Consul is {@code NODE/ID}, and scripts paste it as lists show it. */
+    private static List<String> spellings(String path) {
+        return BASES.stream()
+                .flatMap(base -> Stream.of(base + path, base + path.replace(":id", ":node/:id")))
+                .distinct()
+                .toList();
+    }
+
     private static void route(
             ServerBuilder server,
             HttpMethod method,
             String path,
             BiFunction<ServiceRequestContext, Call, CompletableFuture<HttpResponse>> answer) {
-        for (String base : BASES) {
-            String route = base + path;
+        for (String route : spellings(path)) {
             server.route()
                     .methods(method)
                     .path(route)

@@ -37,15 +37,22 @@ class RoutesAtTheGateClusterTest {
             POST   /eureka/apps/_                    REGISTER  RENEW    INSTANCE
             POST   /eureka/peerreplication/batch     REGISTER  RENEW    {'replicationList': [{'action': 'Register', 'instanceInfo': INSTANCE}]}
             PUT    /eureka/apps/_/_                  REGISTER  RENEW
+            PUT    /eureka/apps/_/_/_                REGISTER  RENEW
             PUT    /eureka/apps/_/_/status?value=UP  REGISTER  RENEW
+            PUT    /eureka/apps/_/_/_/status?value=UP REGISTER  RENEW
             DELETE /eureka/apps/_/_/status           REGISTER  RENEW
+            DELETE /eureka/apps/_/_/_/status         REGISTER  RENEW
             PUT    /eureka/apps/_/_/metadata         REGISTER  RENEW
+            PUT    /eureka/apps/_/_/_/metadata       REGISTER  RENEW
             DELETE /eureka/apps/_/_                  REGISTER  RENEW
+            DELETE /eureka/apps/_/_/_                REGISTER  RENEW
             GET    /eureka/apps                      DISCOVER  READ
             GET    /eureka/apps/delta                DISCOVER  READ
             GET    /eureka/apps/_                    DISCOVER  READ
             GET    /eureka/apps/_/_                  DISCOVER  READ
+            GET    /eureka/apps/_/_/_                DISCOVER  READ
             GET    /eureka/instances/_               DISCOVER  READ
+            GET    /eureka/instances/_/_             DISCOVER  READ
             GET    /eureka/vips/_                    DISCOVER  READ
             GET    /eureka/svips/_                   DISCOVER  READ
             GET    /prometheus/sd                     DISCOVER  READ

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.eureka.EurekaClient.Answer;
@@ -53,6 +54,21 @@ class LifecycleTest {
         assertThat(door.shown("ORDERS/a")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
         assertThat(client.get("/instances/a").json().at("/instance/metadata"))
                 .isEqualTo(EurekaClient.parse("{'a b': 'kept aside', 'k': 'v', 'weight': '3'}"));
+    }
+
+    @Test
+    void theSlashInAnIdOfConsulNeedsNoEncoding() {
+        for (String id : List.of("10.0.0.8/web", "host/status-page")) {
+            door.register(spec("web/any").key(InstanceKey.of("default", "web", id)));
+            String path = "/apps/WEB/" + id;
+
+            assertThat(client.status("PUT", path + "/status?value=DOWN")).isEqualTo(200);
+            assertThat(door.shown("WEB/" + id)).isEqualTo("DOWN DOWN");
+            assertThat(client.status("DELETE", path + "/status")).isEqualTo(200);
+            assertThat(client.status("PUT", path + "/metadata?k=v")).isEqualTo(200);
+            assertThat(client.get("/instances/" + id).all("k")).containsExactly("v");
+            assertThat(client.status("DELETE", path)).isEqualTo(200);
+        }
     }
 
     @Test
