@@ -55,22 +55,27 @@ record ClusterQueries(Administration administration, Cluster cluster, String dat
         return look(call, status -> List.of(datacenter));
     }
 
-    /** Every value is an object, or Go's client reads none. */
+    /** Every value is an object, or Go's client reads none. {@code consul info} fails without {@code Stats}. */
     CompletableFuture<HttpResponse> self(Call call) {
         Document.Node node = call.node();
         return look(
                 call,
                 status -> Map.of(
                         "Config",
-                                Shapes.object()
-                                        .put("Datacenter", datacenter)
-                                        .put("NodeName", node.name())
-                                        .put("Revision", "service-registry " + status.version())
-                                        .put("Server", false)
-                                        .put("Version", VERSION),
-                        "DebugConfig", Map.of(),
-                        "Member", member(node.name(), new Address(node.address(), 0), "node", ALIVE),
-                        "Meta", Map.of()));
+                        Shapes.object()
+                                .put("Datacenter", datacenter)
+                                .put("NodeName", node.name())
+                                .put("Revision", "service-registry " + status.version())
+                                .put("Server", false)
+                                .put("Version", VERSION),
+                        "DebugConfig",
+                        Map.of(),
+                        "Member",
+                        member(node.name(), new Address(node.address(), 0), "node", ALIVE),
+                        "Meta",
+                        Map.of(),
+                        "Stats",
+                        Map.of("build", Map.of("version", VERSION))));
     }
 
     CompletableFuture<HttpResponse> members(Call call) {

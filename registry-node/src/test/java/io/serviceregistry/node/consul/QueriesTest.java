@@ -78,6 +78,7 @@ class QueriesTest {
     @Test
     void theClusterStandsForConsulsServers() throws Exception {
         assertThat(agent.get("agent/self")).allMatch(JsonNode::isObject);
+        assertThat(agent.get("agent/self").path("Stats")).isNotEmpty().allMatch(JsonNode::isObject);
         assertThat(agent.get("agent/self").at("/Config/Datacenter").asText()).isEqualTo("dc1");
         assertThat(agent.all("Status", "agent/members")).containsExactly("1", "4");
         assertThat(agent.ask("GET catalog/datacenters")).isEqualTo("200 ['dc1']");
