@@ -82,12 +82,14 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
         Operation operation = operations.stream()
                 .filter(each -> each.isAt(path))
                 .findFirst()
-                .orElseThrow(() -> new Refusal(request.method() == HttpMethod.GET ? 404 : 405, notServed(path)));
+                .orElseThrow(() -> unserved(request.method(), path));
         ObservedRequests.named(context, operation.toString());
         boolean ofKv = operation.path().equals("kv/");
         if (!operation.takes(request.headers())) {
             context.setAdditionalResponseHeader("allow", operation.method().name());
-            throw new Refusal(405, ofKv ? notServed("kv") : "method " + request.method() + " not allowed");
+            throw ofKv
+                    ? unserved(request.method(), "kv")
+                    : new Refusal(405, "method " + request.method() + " not allowed");
         }
         String name = RawPath.name(
                 path.substring(Math.min(path.length(), operation.path().length())));
@@ -101,6 +103,11 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
         Call call = new Call(context, request, query, caller, node(node, caller), operation.path(), name);
         requireHere(call);
         return operation.answer().apply(call);
+    }
+
+    /** Not 405, whose text python-consul reads as JSON. */
+    private static Refusal unserved(HttpMethod method, String path) {
+        return new Refusal(method == HttpMethod.GET ? 404 : 400, notServed(path));
     }
 
     /** Clients without a token send an empty one. */

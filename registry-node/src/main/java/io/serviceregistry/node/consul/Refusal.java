@@ -11,11 +11,20 @@ import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.service.DeniedException;
 import io.serviceregistry.node.service.FeatureLevelTooLowException;
+import io.serviceregistry.node.service.InvalidFieldException;
+import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 
 /** An error in Consul's own words: a status and a line of plain text. */
 final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
+
+    /** What Consul's clients call the fields of an instance. */
+    private static final Map<String, String> FIELDS = Map.of(
+            "instance.key.service", "Name",
+            "instance.key.instance_id", "ID",
+            "instance.endpoints[0].uri", "Address",
+            "instance.metadata", "Meta");
 
     private final int status;
 
@@ -41,6 +50,13 @@ final class Refusal extends RuntimeException {
         Throwable cause = Failures.cause(thrown);
         if (cause instanceof Refusal refusal) {
             return refusal;
+        }
+        if (cause instanceof InvalidFieldException wrong) {
+            for (Map.Entry<String, String> field : FIELDS.entrySet()) {
+                if (wrong.field().startsWith(field.getKey())) {
+                    return invalid("Invalid " + wrong.under(field.getValue()).getMessage());
+                }
+            }
         }
         if (cause instanceof RejectedExecutionException) {
             return new Refusal(429, "As many requests wait as may, or the node is stopping");

@@ -30,10 +30,15 @@ record Registration(
         Document.Maintenance maintenance) {
     private static final Pattern ANY_ADDRESS = Pattern.compile("0\\.0\\.0\\.0|[0:]+");
     private static final Pattern HOST = Pattern.compile("[\\w.~:-]*");
+    private static final Pattern WITH_PORT = Pattern.compile("[^:]*:[^:]*");
     private static final Pattern NOT_OF_AN_ID = Pattern.compile("[^!-~]+|%");
 
     /** The body of {@code agent/service/register}. */
     static Registration ofAgent(Document.Node node, Fields body) {
+        if (body.text("Name").isEmpty() && (body.has("Service") || body.has("Services"))) {
+            throw Refusal.invalid(
+                    "Missing service name: send the service itself, without the wrapper of an agent's file");
+        }
         Registration bare = read(node, body.text("Name"), body);
         List<Fields> given = checksOf(body);
         List<Definition> checks = new ArrayList<>();
@@ -102,8 +107,11 @@ record Registration(
     /** Of a {@code service} or a {@code node}, without brackets. */
     static String host(String of, String address) {
         String host = address.strip().replaceFirst("^\\[(.*)]$", "$1");
-        if (ANY_ADDRESS.matcher(host).matches() || !HOST.matcher(host).matches()) {
-            throw Refusal.invalid("Invalid " + of + " address: " + Quoted.of(address));
+        if (ANY_ADDRESS.matcher(host).matches()
+                || !HOST.matcher(host).matches()
+                || WITH_PORT.matcher(host).matches()) {
+            throw Refusal.invalid("Invalid " + of + " address: " + Quoted.of(address)
+                    + " (expected: the name or IP address of one host; a port goes into Port)");
         }
         return host;
     }

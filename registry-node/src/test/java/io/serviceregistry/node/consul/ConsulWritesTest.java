@@ -277,7 +277,10 @@ class ConsulWritesTest {
         REGISTER {'Name':                                     | 400 body
         REGISTER {'Name':'a','ID':'a/'}                       | 400 Invalid ID
         REGISTER []                                           | 400 Request decode failed
-        REGISTER {'Name':'a b'}                               | 400 instance.key.service
+        REGISTER {'Name':'a b'}                               | 400 Invalid Name
+        REGISTER {'Name':'a','Meta':{'a b':'c'}}              | 400 Invalid Meta
+        REGISTER {'service':{'name':'a'}}                     | 400 Missing service name: send the service itself
+        REGISTER {'Name':'a','Address':'10.0.0.1:80'}         | 400 Invalid service address
         REGISTER {'Name':'a','Address':'0.0.0.0'}             | 400 Invalid service address
         REGISTER {'Name':'a','Address':'[::]'}                | 400 Invalid service address
         REGISTER {'Name':'a','Address':'h/x'}                 | 400 Invalid service address
@@ -318,8 +321,8 @@ class ConsulWritesTest {
         GET /_node/a%20b/v1/agent/self                        | 400 Invalid node name
         GET kv/config/app/?recurse                            | 404 '/v1/kv' is not served
         GET kv/?keys                                          | 404 '/v1/kv' is not served
-        PUT kv/a 1                                            | 405 '/v1/kv' is not served
-        PUT session/create                                    | 405 '/v1/session/create' is not served
+        PUT kv/a 1                                            | 400 '/v1/kv' is not served
+        PUT session/create                                    | 400 '/v1/session/create' is not served
         GET connect/ca/roots                                  | 404 '/v1/connect/ca/roots' is not served
         """.replace("CHECKS ", "REGISTER {'Name':'a','Checks':[")
                 .replace("REGISTER", "PUT agent/service/register")
