@@ -175,6 +175,9 @@ checks:
   #   nodes        the ports of this cluster's nodes, on their machines
   allow: ""
 
+# The next three doors are also enabled by variables, as for a local cluster: REGISTRY_CONSUL_ENABLED=true.
+# A door with a port of its own answers there alone.
+
 # For clients of Eureka, under /eureka, /eureka/v2 and /v2. A token is the password in their URL.
 eureka:
   enabled: false
@@ -194,7 +197,13 @@ eureka:
 #    and "matches" in a filter. A TTL above 24h and Meta above 8 KiB too. ?near orders nothing.
 #  - A TTL and an Interval are at least 1s, a Timeout at most 60s, DeregisterCriticalServiceAfter between 1m and 7 days.
 #  - Maintenance is the status OUT_OF_SERVICE, Meta.zone the zone, Meta.secure=true means https, and a weight of 1 is 100 here.
-#  - ?note= and ?reason= get 400 for a bare %, control characters or "../". agent/check/update takes any output in its body.
+#  - Ending maintenance also lifts an operator's override of the instance if the caller may operate, as everybody may in an open
+#    registry. Otherwise the answer is 200 too, and the override stays.
+#  - Weights.Warning counts here and in DNS. Other doors see a service without a Port at 80 or 443, and only tags of visible ASCII
+#    without spaces.
+#  - Orders and orders are two services. A query ignores letter case only if no service has its very name; rights never do.
+#  - Reads of KV get 404, which clients take for a missing key; writes get 400.
+#  - A closed registry refuses Consul's former tokens. To a caller without a token, status/leader names the node that he has asked.
 #  - As many blocking queries may wait as watch.max-watches says.
 consul:
   enabled: false
@@ -216,6 +225,7 @@ dns:
   namespace: default
   # Names are SERVICE.service.DOMAIN. Up to 8, with commas between them. A resolver before the nodes must forward whole names, without
   # strict QNAME minimisation: api.service.consul is NXDOMAIN even where shop.api.service.consul exists.
+  # The nodes are no service: try the door with a question for the SOA of the domain, not for consul.service.consul.
   domain: consul
   # How long resolvers may keep an answer, also NXDOMAIN; in whole seconds.
   ttl: 0s                       # 0s..1h
@@ -223,7 +233,8 @@ dns:
   max-udp-bytes: 1232           # 512..16384
   # Leaves out instances with a warning check.
   only-passing: false
-  # Multiplies the weights of SRV. HAProxy divides them by 256, so set 256 for it.
+  # Multiplies the weights of SRV. HAProxy divides them by 256, so set 256 for it. Where one would exceed 65535, all weights of
+  # the name shrink in proportion.
   weight-scale: 1               # 1..256
 
 # How long each step of stopping may take, one after the other.
