@@ -84,7 +84,7 @@ enum WatchBug {
             };
         }
     },
-    REMOVAL_NOT_KEPT("the history keeps no removals", "Atomic", "Reliable", "Unique") {
+    REMOVAL_NOT_KEPT("the history keeps no removals", "Atomic", "Reliable", "Unique", "Bookmarkable") {
         @Override
         ChangeSet heard(ChangeSet changes) {
             return new ChangeSet(
