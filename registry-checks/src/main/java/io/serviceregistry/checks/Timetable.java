@@ -31,13 +31,14 @@ final class Timetable implements Executor {
 
     private static final long WARN_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long START_GAP_NANOS = Duration.ofMillis(5).toNanos();
-    /** A timer that is so late tells of a pause or an overload of this process. */
-    private static final long LATE_NANOS = Duration.ofMillis(250).toNanos();
+    /** Of one time-out; enough for a thread that loses half of its time. Beyond them a probe finds nothing. */
+    private static final int MAX_EXTENSIONS = 10;
 
     private static final double JITTER = 0.04;
 
     private final ScheduledExecutorService thread;
     private final LongSupplier nanos;
+    private final AttentiveClock attentive;
     private final RandomGenerator random;
     private final int maxUnderWay;
     private final Set<Turn> waiting = new LinkedHashSet<>();
@@ -52,6 +53,7 @@ final class Timetable implements Executor {
     Timetable(ScheduledExecutorService thread, LongSupplier nanos, RandomGenerator random, int maxUnderWay) {
         this.thread = thread;
         this.nanos = nanos;
+        this.attentive = new AttentiveClock(thread, nanos, () -> !underWay.isEmpty());
         this.random = random;
         this.maxUnderWay = maxUnderWay;
         this.nextStartNanos = nanos.getAsLong();
@@ -155,10 +157,10 @@ final class Timetable implements Executor {
         void begin() {
             line.remove(this);
             underWay.add(this);
-            awaitTimeout(true);
             try {
                 CompletableFuture<Finding> probe = prober.probe();
                 held.add(probe);
+                awaitTimeout(probe, attentive.nowNanos() + timeout.toNanos(), 0);
                 var unused = probe.whenCompleteAsync(
                         (found, failure) -> {
                             if (failure == null) {
@@ -175,18 +177,19 @@ final class Timetable implements Executor {
             }
         }
 
-        /** Time in which the checker stood still is not the fault of the service, which gets its time once more. Late again, the probe finds nothing. */
-        private void awaitTimeout(boolean forgiving) {
-            long dueNanos = nanos.getAsLong() + timeout.toNanos();
-            held.add(at(dueNanos, () -> {
-                if (nanos.getAsLong() - dueNanos <= LATE_NANOS) {
-                    finding.complete(timedOut(timeout));
-                } else if (forgiving) {
-                    awaitTimeout(false);
-                } else {
-                    fail(new RejectedExecutionException("this process is overloaded"));
-                }
-            }));
+        /** Time in which the checker stood still is not the fault of the service, which gets it back. */
+        private void awaitTimeout(Future<?> probe, long dueNanos, int extensions) {
+            if (probe.isDone()) {
+                return; // its finding is in the queue
+            }
+            long leftNanos = dueNanos - attentive.nowNanos();
+            if (leftNanos <= 0) {
+                finding.complete(timedOut(timeout));
+            } else if (extensions > MAX_EXTENSIONS) {
+                fail(new RejectedExecutionException("this process is overloaded"));
+            } else {
+                held.add(at(nanos.getAsLong() + leftNanos, () -> awaitTimeout(probe, dueNanos, extensions + 1)));
+            }
         }
 
         private void fail(Throwable failure) {

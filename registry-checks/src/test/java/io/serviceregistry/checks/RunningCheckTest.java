@@ -66,10 +66,39 @@ class RunningCheckTest {
     }
 
     @Test
-    void aCheckerThatIsLateAgainFindsNothing() {
+    void aPauseThatEndsBeforeTheTimeOutIsGivenBackToo() {
         start(this::hang, Health.CRITICAL);
-        jump(INTERVAL);
-        jump(INTERVAL);
+        jump(TIMEOUT.minusMillis(100));
+        pass(TIMEOUT.minusMillis(100));
+        hanging.get(0).complete(BAD);
+        jump(Duration.ZERO);
+        assertThat(told).containsExactly(BAD);
+    }
+
+    @Test
+    void aCheckerThatLosesHalfOfItsTimeWaitsTwiceAsLong() {
+        start(this::hang, Health.CRITICAL);
+        while (!hanging.get(0).isDone()) {
+            jump(Duration.ofMillis(90));
+        }
+        assertThat(told).hasSize(1);
+        assertThat(Duration.ofNanos(nowNanos)).isBetween(TIMEOUT.multipliedBy(2), TIMEOUT.multipliedBy(3));
+    }
+
+    @Test
+    void anAnswerThatWaitsInTheQueueBeatsItsTimeOut() {
+        var unused = timetable.at(TIMEOUT.toNanos(), () -> hanging.get(0).complete(BAD));
+        start(this::hang, Health.CRITICAL);
+        pass(TIMEOUT);
+        assertThat(told).containsExactly(BAD);
+    }
+
+    @Test
+    void aCheckerThatIsLateAgainAndAgainFindsNothing() {
+        start(this::hang, Health.CRITICAL);
+        for (int i = 0; i < 200; i++) {
+            jump(Duration.ofMillis(250));
+        }
         assertThat(hanging.get(0)).isCancelled();
         assertThat(told).isEmpty();
     }
@@ -158,8 +187,8 @@ class RunningCheckTest {
     }
 
     private void pass(Duration time) {
-        for (long millis = 0; millis < time.toMillis(); millis += 50) {
-            jump(Duration.ofMillis(50));
+        for (long millis = 0; millis < time.toMillis(); millis += 25) {
+            jump(Duration.ofMillis(25));
         }
     }
 
