@@ -37,7 +37,10 @@ services:
         # The keys of every kind, with their defaults. The default name is the kind, then http-2 and so on.
         name: http
         interval: 10s
-        # Or the interval, if that is shorter. Probes of one check never overlap.
+        # Or interval x (failures - 1) / (failures + 2), if that is shorter; with one failure, the interval.
+        # Probes of one check never overlap, and come sooner after a first failure. A frozen service is critical within the
+        # larger of interval x failures - 2 x timeout and interval + failures x timeout: here 26s.
+        # Time in which the agent itself is held up does not count.
         timeout: 2s
         # So many results in a row end the critical status, or begin it.
         successes: 1

@@ -60,6 +60,7 @@ public final class RunningCheck implements AutoCloseable {
 
     private void probe() {
         long nextNanos = timetable.nextTurnNanos(schedule.interval(), first);
+        long soonerNanos = timetable.nextTurnNanos(schedule.intervalInDoubt(), false);
         first = false;
         CompletableFuture<Finding> probe = timetable.probe(prober, schedule.timeout(), last);
         pending = probe;
@@ -68,10 +69,10 @@ public final class RunningCheck implements AutoCloseable {
                 return;
             }
             last = finding;
-            probeAt(nextNanos);
             if (finding != null && holds(finding)) {
                 tell(finding);
             }
+            probeAt(!critical && dissent > 0 ? soonerNanos : nextNanos);
         });
     }
 

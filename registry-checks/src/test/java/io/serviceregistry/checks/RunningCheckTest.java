@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Schedule, thresholds and time-outs, on a thread and a clock that the test moves. */
 class RunningCheckTest {
@@ -54,6 +57,39 @@ class RunningCheckTest {
         pass(TIMEOUT);
         assertThat(told).containsExactly(Finding.critical("no answer within 2000 ms"));
         assertThat(hanging.get(0)).isCancelled();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,3", "5,3", "2,3", "1,3", "1,2", "10,2", "2,6", "30,5"})
+    void aFrozenServiceIsCriticalAndConfirmedWithinIntervalTimesFailures(int seconds, int failures) {
+        Duration interval = Duration.ofSeconds(seconds);
+        Duration timeout = Schedule.defaultTimeout(interval, failures);
+        Duration critical = untilCritical(new Schedule(interval, timeout, 1, failures));
+        assertThat(hanging).hasSize(failures);
+        assertThat(critical).isLessThanOrEqualTo(interval.multipliedBy(failures).minus(timeout.multipliedBy(2)));
+
+        CompletableFuture<Finding> secondOpinion = timetable.probe(this::hang, timeout, null);
+        jump(Duration.ZERO);
+        pass(timeout);
+        assertThat(secondOpinion).isCompletedWithValue(told.get(told.size() - 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2,1", "8,3", "15,3"})
+    void timeOutsThatDoNotFitFollowOneAnother(int seconds, int failures) {
+        Duration timeout = Duration.ofSeconds(seconds);
+        assertThat(untilCritical(new Schedule(INTERVAL, timeout, 1, failures)))
+                .isBetween(timeout.multipliedBy(failures), INTERVAL.plus(timeout.multipliedBy(failures)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 60})
+    void refusalsForOneIntervalTakeNobodyOut(int timeoutSeconds) {
+        Prober restarting = () -> CompletableFuture.completedFuture(nowNanos < INTERVAL.toNanos() ? BAD : GOOD);
+        Schedule schedule = new Schedule(INTERVAL, Duration.ofSeconds(timeoutSeconds), 1, 3);
+        RunningCheck.start(timetable, restarting, schedule, Health.PASSING, told::add);
+        pass(INTERVAL.multipliedBy(3));
+        assertThat(told).containsOnly(GOOD);
     }
 
     @Test
@@ -170,6 +206,21 @@ class RunningCheckTest {
                 RunningCheck.start(timetable, prober, new Schedule(INTERVAL, TIMEOUT, 2, 3), initial, told::add);
         jump(Duration.ZERO);
         return check;
+    }
+
+    /** From the worst moment to freeze: right after an answer. */
+    private Duration untilCritical(Schedule schedule) {
+        List<Long> toldNanos = new ArrayList<>();
+        Prober freezing = () -> told.size() < 2 ? CompletableFuture.completedFuture(GOOD) : hang();
+        RunningCheck.start(timetable, freezing, schedule, Health.PASSING, finding -> {
+            told.add(finding);
+            toldNanos.add(nowNanos);
+        });
+        while (told.size() < 3 && nowNanos < Duration.ofMinutes(10).toNanos()) {
+            jump(Duration.ofMillis(25));
+            jump(Duration.ZERO); // a probe that follows at once
+        }
+        return Duration.ofNanos(toldNanos.get(2) - toldNanos.get(1));
     }
 
     /** Finds these, and has no room to try after them. */

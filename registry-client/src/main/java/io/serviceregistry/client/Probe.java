@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * @param bodyContains HTTP: a text that the body must contain
  * @param skipVerify true accepts any certificate
  * @param interval the time between two runs, at least 1 s; by default 10 s
- * @param timeout the longest run; by default 2 s, or the interval if that is shorter
+ * @param timeout the longest run; by default 2 s, or less where a frozen service would stay UP beyond interval × failures
  * @param successes the good runs in a row that make the check pass; by default 1
  * @param failures the bad runs in a row that make it critical; by default 3
  */

@@ -39,7 +39,7 @@ final class ProbeArguments {
             names = "--probe-timeout",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "The longest run. Default: 2s, at most the interval.")
+            description = "The longest run. Default: 2s, less with short intervals.")
     private Duration timeout = Duration.ZERO;
 
     @Option(

@@ -122,7 +122,7 @@ class AgentClusterTest {
         put(
                 "nginx/1",
                 "{'endpoint': 'http://127.0.0.1:" + port
-                        + "', 'check': {'http': '/', 'interval': '300ms', 'failures': 2}}");
+                        + "', 'check': {'http': '/', 'interval': '300ms', 'timeout': '300ms', 'failures': 2}}");
         awaitStatus("nginx", DOWN);
         assertThat(instance("nginx").reason()).as("was never UP").isEqualTo(ChangeReason.REGISTERED);
 

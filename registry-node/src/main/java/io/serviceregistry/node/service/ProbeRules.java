@@ -1,10 +1,12 @@
 package io.serviceregistry.node.service;
 
+import io.serviceregistry.checks.Schedule;
 import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.Probe;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +34,6 @@ final class ProbeRules {
     static final long MAX_TIMEOUT_MILLIS = 60_000;
 
     private static final long DEFAULT_INTERVAL_MILLIS = 10_000;
-    private static final long DEFAULT_TIMEOUT_MILLIS = 2_000;
     private static final int DEFAULT_SUCCESSES = 1;
     private static final int DEFAULT_FAILURES = 3;
 
@@ -64,6 +65,7 @@ final class ProbeRules {
                 DEFAULT_INTERVAL_MILLIS,
                 MIN_INTERVAL_MILLIS,
                 MAX_INTERVAL_MILLIS);
+        int failures = runs(path + ".failures", probe.failures(), DEFAULT_FAILURES);
         Probe valid = new Probe(
                 probe.kind(),
                 FieldRules.optionalName(path + ".endpoint", probe.endpoint(), InstanceRules.MAX_SHORT_NAME_BYTES),
@@ -77,11 +79,11 @@ final class ProbeRules {
                 number(
                         path + ".timeout_millis",
                         probe.timeoutMillis(),
-                        Math.min(DEFAULT_TIMEOUT_MILLIS, intervalMillis),
+                        Schedule.defaultTimeout(Duration.ofMillis(intervalMillis), failures).toMillis(),
                         MIN_TIMEOUT_MILLIS,
                         MAX_TIMEOUT_MILLIS),
                 runs(path + ".successes", probe.successes(), DEFAULT_SUCCESSES),
-                runs(path + ".failures", probe.failures(), DEFAULT_FAILURES));
+                failures);
         requireRoom(path, List.of(valid));
         return valid;
     }

@@ -9,7 +9,6 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.grpc.EndpointUri;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -82,17 +81,18 @@ final class CheckReader {
         Duration interval = check.find("interval")
                 .map(value -> value.duration(SHORTEST, LONGEST))
                 .orElse(DEFAULT.interval());
+        int failures = check.find("failures")
+                .map(value -> value.number(1, MAX_IN_A_ROW))
+                .orElse(DEFAULT.failures());
         return new Schedule(
                 interval,
                 check.find("timeout")
                         .map(value -> value.duration(Duration.ofMillis(10), LONGEST))
-                        .orElse(Collections.min(List.of(interval, DEFAULT.timeout()))),
+                        .orElse(Schedule.defaultTimeout(interval, failures)),
                 check.find("successes")
                         .map(value -> value.number(1, MAX_IN_A_ROW))
                         .orElse(DEFAULT.successes()),
-                check.find("failures")
-                        .map(value -> value.number(1, MAX_IN_A_ROW))
-                        .orElse(DEFAULT.failures()));
+                failures);
     }
 
     private Question http(Value value, Section check) {
