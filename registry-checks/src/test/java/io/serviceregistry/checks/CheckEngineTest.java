@@ -14,6 +14,16 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Instant;
+import java.util.Properties;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -52,9 +62,33 @@ class CheckEngineTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
     private static final String OK = "HTTP/1.1 200 OK\r\n\r\n";
 
+    private static X509Bundle root;
+    private static Properties propertiesBefore;
+
     private final CheckEngine engine = new CheckEngine("checks", AddressRule.ANY);
     private final List<String> request = new ArrayList<>();
     private ServerSocket server;
+
+    /** As an operator adds a root. Probes read Java's roots once, and no other class of this module makes them. */
+    @BeforeAll
+    static void trustARoot(@TempDir Path directory) throws Exception {
+        root = new CertificateBuilder().subject("CN=root").setIsCertificateAuthority(true).buildSelfSigned();
+        KeyStore roots = KeyStore.getInstance("JKS"); // whose certificates are read without the password
+        roots.load(null, null);
+        roots.setCertificateEntry("root", root.getCertificate());
+        Path file = directory.resolve("roots.jks");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            roots.store(out, "unused".toCharArray());
+        }
+        propertiesBefore = (Properties) System.getProperties().clone();
+        System.setProperty("javax.net.ssl.trustStore", file.toString());
+        System.clearProperty("javax.net.ssl.trustStorePassword");
+    }
+
+    @AfterAll
+    static void forgetTheRoot() {
+        System.setProperties(propertiesBefore);
+    }
 
     @BeforeEach
     void listen() throws IOException {
@@ -157,10 +191,7 @@ class CheckEngineTest {
 
     @Test
     void httpsTakesAnUnknownCertificateOnlyIfToldToAndAsksForTheHostOfItsHeader() throws Exception {
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(selfSigned().getKeyManagers(), null, null);
-        server.close();
-        server = tls.getServerSocketFactory().createServerSocket(0, 8, HERE);
+        listenWith(selfSigned());
         assertThat(answered(target(server.getLocalPort(), true, true), HttpQuestion.get(""), OK))
                 .isEqualTo(Finding.passing("HTTP 200"));
         assertThat(answered(target(server.getLocalPort(), true, false), HttpQuestion.get(""), OK)
@@ -173,6 +204,21 @@ class CheckEngineTest {
             assertThat(((ExtendedSSLSession) connection.getSession()).getRequestedServerNames())
                     .containsExactly(new SNIHostName("shop"));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shop,1,HTTP 200", "other,1,TLS: the certificate", "shop,-1,TLS: the certificate"})
+    void httpsTakesATrustedCertificateForItsHostUntilItsEnd(String host, int weeksLeft, String output) throws Exception {
+        Instant end = root.getCertificate().getNotBefore().toInstant().plus(Duration.ofDays(weeksLeft * 7L));
+        listenWith(new CertificateBuilder()
+                .subject("CN=service")
+                .addSanDnsName("shop")
+                .notBefore(end.minus(Duration.ofDays(30)))
+                .notAfter(end)
+                .buildIssuedBy(root)
+                .toKeyManagerFactory());
+        var question = new HttpQuestion("", "", Map.of("host", host), List.of(), "");
+        assertThat(answered(target(server.getLocalPort(), true, false), question, OK).output()).startsWith(output);
     }
 
     @ParameterizedTest
@@ -210,6 +256,13 @@ class CheckEngineTest {
         } finally {
             grpc.shutdownNow();
         }
+    }
+
+    private void listenWith(KeyManagerFactory certificate) throws Exception {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(certificate.getKeyManagers(), null, null);
+        server.close();
+        server = tls.getServerSocketFactory().createServerSocket(0, 8, HERE);
     }
 
     private static KeyManagerFactory selfSigned() throws Exception {

@@ -17,6 +17,11 @@ import io.serviceregistry.proto.v1.InstanceSpec;
 import io.serviceregistry.proto.v1.Probe;
 import io.serviceregistry.proto.v1.ProbeKind;
 import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.node.config.TlsMode;
+import io.serviceregistry.node.testkit.Authority;
+import io.serviceregistry.node.testkit.NodeFiles;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -38,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes run checks. Beside each test a healthy fleet is checked, of which no instance may ever change. */
+/** Three nodes run checks, and ask one another by TLS. Beside each test a healthy fleet is checked, of which no instance may ever change. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ChecksClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -59,7 +64,13 @@ class ChecksClusterTest {
 
     @BeforeAll
     static void startClusterAndFleet() throws Exception {
-        nodes = new NodesInOneJvm(3, directory, "checks:\n  allow: loopback\n", id -> new NodeParts() {
+        Authority authority = new Authority();
+        for (String id : List.of("n1", "n2", "n3")) {
+            NodeFiles.issued(directory, authority, NodesInOneJvm.CLUSTER_ID, id);
+        }
+        UnaryOperator<String> settings = id -> "checks:\n  allow: loopback\n"
+                + new NodeFiles(directory, NodesInOneJvm.CLUSTER_ID, id).section(TlsMode.PREFER);
+        Function<String, NodeParts> parts = id -> new NodeParts() {
             @Override
             public AddressRule reach(AddressRule configured) {
                 return address -> {
@@ -67,7 +78,8 @@ class ChecksClusterTest {
                     return CUT_OFF.contains(id) ? Optional.of("no route") : configured.findRefusal(address);
                 };
             }
-        });
+        };
+        nodes = new NodesInOneJvm(3, directory, settings, parts, NodesInOneJvm.CLUSTER_ID, Optional.empty());
         http = new NodesHttp(nodes);
         fleet = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         fleet.createContext("/", exchange -> {

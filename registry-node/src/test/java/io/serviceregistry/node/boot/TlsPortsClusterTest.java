@@ -19,6 +19,7 @@ import io.serviceregistry.node.testkit.Authority;
 import io.serviceregistry.node.testkit.NodeFiles;
 import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.node.tls.Tls;
+import io.serviceregistry.proto.peer.v1.CheckerServiceGrpc;
 import io.serviceregistry.proto.peer.v1.CurrentTermRequest;
 import io.serviceregistry.proto.peer.v1.MembershipServiceGrpc;
 import io.serviceregistry.proto.peer.v1.Origin;
@@ -141,7 +142,7 @@ class TlsPortsClusterTest {
     @Test
     void noNodeSpeaksForAnotherToAPeer() throws Exception {
         List<String> methods = Stream.of(
-                        PeerServiceGrpc.getServiceDescriptor(), MembershipServiceGrpc.getServiceDescriptor())
+                        PeerServiceGrpc.getServiceDescriptor(), MembershipServiceGrpc.getServiceDescriptor(), CheckerServiceGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .map(MethodDescriptor::getFullMethodName)
                 .toList();
