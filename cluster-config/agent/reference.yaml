@@ -4,6 +4,9 @@
 # second. A file with a mistake changes nothing: its last good version stays in force. So does an empty file, which may be
 # half written; to deregister, write `services: []` or take the file out of the folder. An agent keeps up to 10,000 instances.
 # Whoever can write these files can run commands as the agent's user.
+#
+# Values stand as they are written: ${VARIABLES} are not expanded (but by the shell of a command), and *references are refused.
+# A key with null, or with nothing, counts as left out. Durations have whole numbers: 1500ms, 1m30s.
 
 services:
   # The least: no checks, so it is UP while the agent runs.

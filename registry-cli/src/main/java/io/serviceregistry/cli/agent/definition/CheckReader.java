@@ -39,6 +39,9 @@ final class CheckReader {
         Section check = new Section(entry);
         List<String> kinds =
                 KINDS.stream().filter(kind -> check.find(kind).isPresent()).toList();
+        if (kinds.isEmpty()) { // such as tcp: alone
+            kinds = KINDS.stream().filter(kind -> check.findWritten(kind).isPresent()).toList();
+        }
         if (kinds.size() != 1) {
             throw entry.wrong("exactly one of " + String.join(", ", KINDS));
         }
@@ -96,7 +99,7 @@ final class CheckReader {
     }
 
     private Question http(Value value, Section check) {
-        String text = value.text().strip();
+        String text = value.literal();
         boolean isPath = text.isEmpty() || text.startsWith("/");
         if (!isPath && !text.matches("(?i)https?://[^@/?#]+([/?#].*)?")) {
             throw Value.of(value.place(), value.key(), text.replaceFirst("//.*@", "//...@"))
@@ -106,7 +109,7 @@ final class CheckReader {
                 isPath ? endpoint(value, check) : target(text, value, check),
                 new HttpQuestion(
                         check.find("method")
-                                .map(method -> method.name(DefinitionReader.MAX_SHORT_NAME))
+                                .map(method -> method(method, check))
                                 .orElse(""),
                         text.replaceAll("^\\w+://[^/?#]*|#.*", ""),
                         check.find("headers").map(CheckReader::headers).orElse(Map.of()),
@@ -116,11 +119,18 @@ final class CheckReader {
                         check.find("body-contains").map(Value::text).orElse("")));
     }
 
+    private static String method(Value method, Section check) {
+        if (method.word().equals("head") && !check.find("body-contains").map(Value::text).orElse("").isEmpty()) {
+            throw method.wrong("one that gets a body, as body-contains is given");
+        }
+        return method.name(DefinitionReader.MAX_SHORT_NAME);
+    }
+
     private static Map<String, String> headers(Value pairs) {
         Map<String, String> headers = new HashMap<>();
         for (Value header : pairs.pairs(MAX_ITEMS)) {
             String name = Value.of(header.place(), pairs.key(), header.key()).name(DefinitionReader.MAX_NAME);
-            String value = header.text().strip();
+            String value = header.literal();
             if (!value.matches("[ -~]*")) { // not quoted: it may be a secret
                 throw new DefinitionException(header.place(), name + ": its value (expected: one line of ASCII)");
             }
@@ -130,7 +140,10 @@ final class CheckReader {
     }
 
     private Question tcp(Value value, Section check) {
-        String text = value.text().strip();
+        String text = value.literal();
+        if (!text.isEmpty() && text.indexOf(':') <= 0) {
+            throw value.wrong("host and port, such as 127.0.0.1:9000, or nothing after tcp: for the endpoint");
+        }
         return new Question.Tcp(
                 text.isEmpty()
                         ? endpoint(value, check)
@@ -141,12 +154,12 @@ final class CheckReader {
         if (value.text().contains(":")) {
             throw value.wrong("the name of a service, or nothing; an address belongs in endpoint");
         }
-        return new Question.Grpc(endpoint(value, check), value.text().strip());
+        return new Question.Grpc(endpoint(value, check), value.literal());
     }
 
     private Target endpoint(Value kind, Section check) {
         Value chosen = check.find("endpoint").orElse(Value.of(kind.place(), "endpoint", ""));
-        String text = chosen.text().strip();
+        String text = chosen.literal();
         if (text.contains("://")) {
             return target(text, chosen, check);
         }
@@ -178,6 +191,9 @@ final class CheckReader {
     }
 
     private Question alias(Value value) {
+        if (value.isText()) {
+            throw value.wrong("{service: NAME}, with id and namespace if need be");
+        }
         Section alias = new Section(value);
         InstanceKey other = new InstanceKey(
                 alias.find("namespace")

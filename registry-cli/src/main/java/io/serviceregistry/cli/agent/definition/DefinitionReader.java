@@ -48,7 +48,9 @@ public final class DefinitionReader {
     /** All of a file. The only way to a check that runs a command. */
     static List<Definition> ofFile(Path file, String text) {
         Section root = new Section(Document.ofFile(file, text));
-        List<Value> services = root.required("services").list(MAX_INSTANCES);
+        List<Value> services = root.find("services")
+                .orElseThrow(() -> root.required("services").wrong("a list; for none, write services: []"))
+                .list(MAX_INSTANCES);
         root.refuseOtherKeys();
         Map<InstanceKey, Definition> all = new LinkedHashMap<>();
         for (Value service : services) {

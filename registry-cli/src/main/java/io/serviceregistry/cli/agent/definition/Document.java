@@ -92,8 +92,7 @@ public final class Document {
             }
             return new Value(place, name, Value.Shape.LIST, "", parts);
         }
-        return new Value(
-                place, name, Value.Shape.TEXT, parser.hasToken(JsonToken.VALUE_NULL) ? "" : parser.getText(), parts);
+        return parser.hasToken(JsonToken.VALUE_NULL) ? new Value(place, name, Value.Shape.NOTHING, "", parts) : Value.of(place, name, parser.getText());
     }
 
     private String place() {

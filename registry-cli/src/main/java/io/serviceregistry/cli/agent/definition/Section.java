@@ -26,15 +26,20 @@ public final class Section {
         }
     }
 
-    /** A value that may be left out. */
+    /** A value that may be left out, or be null. */
     public Optional<Value> find(String key) {
+        return findWritten(key).filter(value -> !value.isNothing());
+    }
+
+    /** Also of a key that stands alone. */
+    Optional<Value> findWritten(String key) {
         asked.add(key);
         return Optional.ofNullable(values.get(key));
     }
 
     /** A value that must be there. */
     public Value required(String key) {
-        return find(key)
+        return findWritten(key)
                 .orElseThrow(() -> new DefinitionException(
                         whole.place(), "the key " + key + " is missing among " + values.keySet()));
     }
@@ -45,6 +50,9 @@ public final class Section {
         Optional<Value> many = find(singular + 's');
         if (one.isPresent() && many.isPresent()) {
             throw many.get().wrong("either " + singular + " or " + singular + 's');
+        }
+        if (many.isPresent() && many.get().isText() && many.get().text().contains(",")) {
+            throw many.get().wrong("a list in brackets, such as [a, b]");
         }
         return one.or(() -> many).map(value -> value.list(max)).orElse(List.of());
     }

@@ -16,6 +16,8 @@ public final class Value {
     private static final Pattern VISIBLE = Pattern.compile("[!-~]+");
 
     enum Shape {
+        /** Null, or a key alone. As a text it is empty. */
+        NOTHING,
         TEXT,
         LIST,
         PAIRS
@@ -52,9 +54,25 @@ public final class Value {
         return shape == Shape.LIST;
     }
 
+    boolean isNothing() {
+        return shape == Shape.NOTHING;
+    }
+
+    boolean isText() {
+        return shape == Shape.TEXT || isNothing();
+    }
+
+    /** Stripped, for places where the author of a variable would believe it expanded. Quotes nothing: it may be a secret. */
+    String literal() {
+        if (text().contains("${")) {
+            throw new DefinitionException(place, key + ": a variable (expected: the value itself; nothing is expanded)");
+        }
+        return text().strip();
+    }
+
     /** Any text. */
     public String text() {
-        if (shape != Shape.TEXT) {
+        if (!isText()) {
             throw wrong("a single value");
         }
         if (!UTF_8.newEncoder().canEncode(text)) {
@@ -73,7 +91,7 @@ public final class Value {
     }
 
     private String matching(Pattern form, int maxLength, String characters) {
-        String word = text().strip();
+        String word = literal();
         if (word.length() > maxLength || !form.matcher(word).matches()) {
             throw wrong("1 to " + maxLength + " of " + characters);
         }
@@ -148,6 +166,7 @@ public final class Value {
 
     DefinitionException wrong(String expected) {
         String found = switch (shape) {
+            case NOTHING -> "nothing";
             case TEXT -> "'" + (text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "..." : text) + "'";
             case LIST -> "this list";
             case PAIRS -> "these keys";

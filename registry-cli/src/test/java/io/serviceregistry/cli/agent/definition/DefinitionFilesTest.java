@@ -54,6 +54,14 @@ class DefinitionFilesTest {
         check: {tcp: '', method: GET} | unknown key 'method'
         check: {http: /, endpoint: admin} | an endpoint that the instance has
         check: {http: 'http://ana:secret@web/'} | 'http://...@web/'
+        check: {tcp: 9000} | nothing after tcp:
+        check: {tcp: ':9000'} | nothing after tcp:
+        check: {alias: cache} | {service: NAME}
+        check: {http: /, method: head, body-contains: a} | one that gets a body
+        id: ${HOSTNAME} | nothing is expanded
+        check: {http: '/${PATH}'} | nothing is expanded
+        check: {http: /, headers: {X: '${TOKEN}'}} | nothing is expanded
+        tags: a,b | a list in brackets
         check: {command: []} | a program
         check: {alias: {service: web}} | waits for itself
         checks: [{ttl: 1s}, {ttl: 1s, name: ttl}] | no other check
@@ -95,6 +103,14 @@ class DefinitionFilesTest {
                 .extracting(InstanceKey::service)
                 .containsExactly("web", "db");
         assertThat(files.definitions().mistakes()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zone: null", "metadata: ~", "checks:", "id:", "endpoints:", "check: {http: /, tcp: null, headers: null}"})
+    void nullIsAsGoodAsLeftOut(String line) throws IOException {
+        assertThat(new DefinitionFiles(write("web.yaml", WEB + "  " + line)).definitions().instances().values())
+                .extracting(Definition::spec)
+                .containsExactly(InstanceSpec.of("web", "web_1:80", "http://web_1"));
     }
 
     @Test
