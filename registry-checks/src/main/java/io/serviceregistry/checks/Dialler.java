@@ -25,7 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 final class Dialler {
     /** What a probe does with its connection; called on the connection's thread. */
     interface Talk {
-        void begin(Channel channel, CompletableFuture<Finding> finding);
+        void begin(Channel channel, PendingFinding finding);
     }
 
     private static final int MAX_ADDRESSES = 8; // of one name, tried in turn
@@ -48,7 +48,7 @@ final class Dialler {
     }
 
     private CompletableFuture<Finding> dial(Target target, Lookups.Host host, Talk talk) {
-        Attempt attempt = new Attempt(loops.next(), target, talk, new CompletableFuture<>());
+        Attempt attempt = new Attempt(loops.next(), target, talk, new PendingFinding());
         var unused = host.addresses()
                 .thenAcceptAsync(addresses -> attempt.step(() -> connect(attempt, addresses)), attempt.loop());
         return attempt.finding();
@@ -71,7 +71,7 @@ final class Dialler {
     }
 
     /** All on the connection's thread, so that a talk has begun before anything is read. */
-    private record Attempt(EventLoop loop, Target target, Talk talk, CompletableFuture<Finding> finding) {
+    private record Attempt(EventLoop loop, Target target, Talk talk, PendingFinding finding) {
         @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for a close
         void connect(Queue<InetSocketAddress> addresses, String whyNone) {
             if (addresses.isEmpty()) {

@@ -2,6 +2,8 @@ package io.serviceregistry.checks;
 
 import java.io.IOException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
 
@@ -15,7 +17,7 @@ final class FailureText {
         String text = OTHER_PROTOCOL;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {
-                return "TLS: the certificate is not trusted, has expired, or is for another host";
+                return "TLS: the certificate " + flaw(cause);
             } else if (cause instanceof SSLException) {
                 text = "TLS: the handshake has failed";
             } else if (cause instanceof IOException) {
@@ -24,5 +26,17 @@ final class FailureText {
             }
         }
         return text;
+    }
+
+    private static String flaw(Throwable refusal) {
+        for (Throwable cause = refusal; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateExpiredException || cause instanceof CertificateNotYetValidException) {
+                return "has expired, or is not valid yet";
+            }
+        }
+        // The JDK's HostnameChecker has no exception of its own.
+        return String.valueOf(refusal.getMessage()).matches("No (subject alternative|name matching).*")
+                ? "is for another host"
+                : "is not trusted";
     }
 }

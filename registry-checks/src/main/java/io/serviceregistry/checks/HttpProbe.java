@@ -20,7 +20,6 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
 
 /** One HTTP request. The body is read to its end, so that the service logs no broken pipe, and is not kept. */
 final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
@@ -30,7 +29,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     private static final int MAX_HEAD_BYTES = 32 << 10; // cookies and security policies outgrow Netty's 8 KB
 
     private final HttpQuestion question;
-    private final CompletableFuture<Finding> finding;
+    private final PendingFinding finding;
     /** A character for each byte, as in {@link #tail}: a chunk may end within a letter. */
     private final String wanted;
 
@@ -39,7 +38,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     private int status;
     private int bodyBytes;
 
-    HttpProbe(HttpQuestion question, CompletableFuture<Finding> finding) {
+    HttpProbe(HttpQuestion question, PendingFinding finding) {
         this.question = question;
         this.finding = finding;
         this.wanted = bytesOf(question.bodyContains());
@@ -74,6 +73,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
         }
         if (part instanceof HttpResponse head) {
             status = head.status().code();
+            finding.note("HTTP " + status + ", without an end");
         }
         // After 1xx the answer is yet to come.
         if (part instanceof HttpContent chunk && !HttpStatusClass.INFORMATIONAL.contains(status)) {

@@ -81,7 +81,8 @@ final class Timetable implements Executor {
     }
 
     CompletableFuture<Finding> probe(Prober prober, Duration timeout, @Nullable Finding last) {
-        Turn turn = new Turn(prober, timeout, timedOut(timeout).equals(last) ? waitingToHang : waiting);
+        boolean hung = last != null && last.output().startsWith(timedOut(timeout));
+        Turn turn = new Turn(prober, timeout, hung ? waitingToHang : waiting);
         try {
             thread.execute(turn::queue);
         } catch (RejectedExecutionException e) {
@@ -126,8 +127,8 @@ final class Timetable implements Executor {
         }
     }
 
-    private static Finding timedOut(Duration timeout) {
-        return Finding.critical("no answer within " + timeout.toMillis() + " ms");
+    private static String timedOut(Duration timeout) {
+        return "no answer within " + timeout.toMillis() + " ms";
     }
 
     /** One probe: waits, is under way, ends. */
@@ -184,7 +185,8 @@ final class Timetable implements Executor {
             }
             long leftNanos = dueNanos - attentive.nowNanos();
             if (leftNanos <= 0) {
-                finding.complete(timedOut(timeout));
+                String soFar = probe instanceof PendingFinding pending ? pending.soFar() : "";
+                finding.complete(Finding.critical(timedOut(timeout) + (soFar.isEmpty() ? "" : "; so far: " + soFar)));
             } else if (extensions > MAX_EXTENSIONS) {
                 fail(new RejectedExecutionException("this process is overloaded"));
             } else {

@@ -12,6 +12,10 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -148,6 +152,14 @@ class CheckEngineTest {
     }
 
     @Test
+    void theStatusIsThereForTheTimeOutOfABodyThatDoesNotEnd() {
+        PendingFinding finding = new PendingFinding();
+        new EmbeddedChannel(new HttpProbe(HttpQuestion.get(""), finding))
+                .writeInbound(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK));
+        assertThat(finding.soFar()).isEqualTo("HTTP 200, without an end");
+    }
+
+    @Test
     void aProbeThatIsGivenUpClosesItsConnection() throws IOException {
         for (Prober prober : List.of(engine.http(target(), HttpQuestion.get("")), engine.grpc(target(), ""))) {
             CompletableFuture<Finding> finding = engine.once(prober, PATIENCE.multipliedBy(2), null);
@@ -207,7 +219,7 @@ class CheckEngineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"shop,1,HTTP 200", "other,1,TLS: the certificate", "shop,-1,TLS: the certificate"})
+    @CsvSource({"shop,1,HTTP 200", "other,1,TLS: the certificate is for another host", "shop,-1,TLS: the certificate has expired"})
     void httpsTakesATrustedCertificateForItsHostUntilItsEnd(String host, int weeksLeft, String output) throws Exception {
         Instant end = root.getCertificate().getNotBefore().toInstant().plus(Duration.ofDays(weeksLeft * 7L));
         listenWith(new CertificateBuilder()

@@ -93,6 +93,15 @@ class RunningCheckTest {
     }
 
     @Test
+    void aTimeOutSaysHowFarTheProbeCame() {
+        PendingFinding probe = new PendingFinding();
+        start(() -> probe, Health.CRITICAL);
+        probe.note("started");
+        pass(TIMEOUT);
+        assertThat(told).containsExactly(Finding.critical("no answer within 2000 ms; so far: started"));
+    }
+
+    @Test
     void aPauseOfTheCheckerIsNoTimeOut() {
         start(this::hang, Health.CRITICAL);
         jump(INTERVAL);

@@ -3,14 +3,13 @@ package io.serviceregistry.cli.agent.check;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.serviceregistry.checks.Finding;
+import io.serviceregistry.checks.PendingFinding;
 import io.serviceregistry.checks.Prober;
 import io.serviceregistry.cli.agent.definition.Question;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -41,6 +40,9 @@ final class CommandProber implements Prober {
         exit $code
         """;
 
+    /** How bash begins to say that it cannot start the command. The line is of the script above, not of the user's file. */
+    private static final Pattern OF_THE_WRAPPER = Pattern.compile("(?m)^registry-check: (\\S+ \\d+: )?(exec: )?");
+
     private static final int MAX_KEPT_BYTES = 4 * Finding.MAX_OUTPUT;
     private static final int PIPE_BYTES = 64 << 10;
     private static final long MAX_PAUSE_MILLIS = 50;
@@ -60,8 +62,8 @@ final class CommandProber implements Prober {
     }
 
     @Override
-    public CompletableFuture<Finding> probe() {
-        CompletableFuture<Finding> probe = new CompletableFuture<>();
+    public PendingFinding probe() {
+        PendingFinding probe = new PendingFinding();
         try {
             threads.execute(() -> attempt(probe));
         } catch (RejectedExecutionException | OutOfMemoryError e) { // the latter: the system gives no more threads
@@ -70,7 +72,7 @@ final class CommandProber implements Prober {
         return probe;
     }
 
-    private void attempt(CompletableFuture<Finding> probe) {
+    private void attempt(PendingFinding probe) {
         try {
             run(probe);
             skipping = false;
@@ -89,7 +91,7 @@ final class CommandProber implements Prober {
     }
 
     /** The agent's own want says nothing of the service: one command that forks must not take all services out. */
-    private void skip(CompletableFuture<Finding> probe, Throwable cause) {
+    private void skip(PendingFinding probe, Throwable cause) {
         if (!skipping) {
             skipping = true;
             log.accept("no room to run " + command.words().get(0) + ", whose check keeps its status: "
@@ -98,9 +100,9 @@ final class CommandProber implements Prober {
         probe.completeExceptionally(new RejectedExecutionException(cause));
     }
 
-    private void run(CompletableFuture<Finding> probe) throws IOException, InterruptedException {
+    private void run(PendingFinding probe) throws IOException, InterruptedException {
         // Without --norc, bash reads .bashrc when it believes that sshd has started it.
-        ProcessBuilder builder = new ProcessBuilder("bash", "--norc", "-c", IN_A_GROUP, "check")
+        ProcessBuilder builder = new ProcessBuilder("bash", "--norc", "-c", IN_A_GROUP, "registry-check")
                 .directory(command.folder().toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD); // what bash says of its jobs
         builder.command().addAll(command.words());
@@ -120,7 +122,7 @@ final class CommandProber implements Prober {
     }
 
     /** Until the process or the probe ends. Reads only what is there: nothing wakes a thread that waits at a pipe. */
-    private static String beginningOf(InputStream printed, Process process, Future<?> probe)
+    private static String beginningOf(InputStream printed, Process process, PendingFinding probe)
             throws IOException, InterruptedException {
         ByteArrayOutputStream kept = new ByteArrayOutputStream();
         byte[] buffer = new byte[PIPE_BYTES];
@@ -130,9 +132,10 @@ final class CommandProber implements Prober {
             ended = process.waitFor(pauseMillis, TimeUnit.MILLISECONDS);
             int count = printed.readNBytes(buffer, 0, Math.min(printed.available(), buffer.length));
             kept.write(buffer, 0, Math.min(count, MAX_KEPT_BYTES - kept.size()));
+            probe.note(kept.toString(UTF_8).strip());
             pauseMillis = count > 0 ? 0 : Math.min(pauseMillis + 1, MAX_PAUSE_MILLIS);
         }
-        return kept.toString(UTF_8).strip();
+        return OF_THE_WRAPPER.matcher(probe.soFar()).replaceAll("");
     }
 
     private static Finding finding(int exitCode, String output) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.checks.Finding;
 import io.serviceregistry.checks.Health;
+import io.serviceregistry.checks.PendingFinding;
 import io.serviceregistry.checks.Prober;
 import io.serviceregistry.cli.agent.Processes;
 import io.serviceregistry.cli.agent.definition.Question;
@@ -42,6 +43,21 @@ class CommandProberClusterTest {
     })
     void theExitCodeIsTheResult(String line, Health health, String output) throws Exception {
         assertThat(probe(line).get()).isEqualTo(new Finding(health, output));
+    }
+
+    @Test
+    void aProgramThatIsMissingIsNamedWithoutTheWrapper() throws Exception {
+        assertThat(probe(List.of("no-such-program")).get().output()).startsWith("no-such-program: ");
+    }
+
+    @Test
+    void whatAHangingCommandHasPrintedIsThereForItsTimeOut() {
+        PendingFinding probe = probe("echo started; sleep 300");
+        try {
+            Processes.soon().untilAsserted(() -> assertThat(probe.soFar()).isEqualTo("started"));
+        } finally {
+            probe.cancel(false);
+        }
     }
 
     @Test
@@ -89,9 +105,13 @@ class CommandProberClusterTest {
         assertThat(log).hasSize(1);
     }
 
-    private Future<Finding> probe(String line) {
+    private PendingFinding probe(String line) {
+        return probe(List.of("sh", "-c", line));
+    }
+
+    private PendingFinding probe(List<String> words) {
         return new CommandProber(
-                        new Question.Command(List.of("sh", "-c", line), folder),
+                        new Question.Command(words, folder),
                         task -> new Thread(task).start(),
                         said -> {})
                 .probe();
