@@ -55,6 +55,8 @@ services:
       - name: admin
         http: /ready?deep=1
         # Default: the first endpoint. The schemes https and grpcs mean TLS, with the roots that Java trusts.
+        # For a private authority instead: keytool -importcert -file ca.pem -keystore roots.jks -storetype JKS
+        # and JDK_JAVA_OPTIONS=-Djavax.net.ssl.trustStore=/path/roots.jks for the agent, or for the nodes if they run the check.
         endpoint: admin
         skip-verify: true
         method: GET
@@ -98,6 +100,7 @@ services:
 #   PUT    /v1/instances/SERVICE/ID/checks/NAME    report a ttl check: {"status": "passing", "output": "3 waiting"}
 #
 # Changes are answered with 202, also while the registry is away. The agent forgets them when it ends: register again on 404.
+# What the registry then refuses, as for want of a right, shows in GET /v1/instances and in the log.
 #
 # Docker (--docker-socket): a running container with the label registry.service is registered.
 #
