@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -180,6 +181,17 @@ class AgentClusterTest {
             assertThat(instance("misedited").spec().zone()).isEqualTo("b");
         });
         claim.close();
+    }
+
+    @Test
+    void theFirstAnswerAboutAServiceSaysConnected() {
+        AtomicInteger names = new AtomicInteger();
+        soon().untilAsserted(() -> { // again, if a watch did lose its node
+            for (int i = 0; i < 20; i++) {
+                assertThat(agent.call("GET /v1/services/new" + names.incrementAndGet() + "?wait=1m", ""))
+                        .contains("'connected':true");
+            }
+        });
     }
 
     @Test

@@ -71,11 +71,13 @@ final class LiveViews {
 
     private static final class Followed implements ViewListener {
         private final ServiceView view;
+        private final WatchState first;
         /** With the revision that each has seen. */
         private final Map<CompletableFuture<Answer>, String> waiting = new HashMap<>();
 
         Followed(ServiceView view) {
             this.view = view;
+            this.first = view.state();
         }
 
         @Override
@@ -99,8 +101,10 @@ final class LiveViews {
         /** Any other revision is news: that of a restored registry is lower. */
         boolean hasNews(String after) {
             ServiceSnapshot known = view.current();
+            // A new view has its instances a moment before it says that it is connected.
+            boolean beginning = first instanceof WatchState.Connecting && first.equals(view.state());
             return view.state().refusal().isPresent()
-                    || (known.source() != ServiceSnapshot.Source.NONE
+                    || (!beginning && known.source() != ServiceSnapshot.Source.NONE
                             && !after.equals(Long.toString(known.revision())));
         }
 
