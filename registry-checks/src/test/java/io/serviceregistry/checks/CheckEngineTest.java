@@ -19,18 +19,10 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.KeyStore;
-import java.time.Instant;
-import java.util.Properties;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,11 +30,16 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,9 +50,12 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,7 +76,10 @@ class CheckEngineTest {
     /** As an operator adds a root. Probes read Java's roots once, and no other class of this module makes them. */
     @BeforeAll
     static void trustARoot(@TempDir Path directory) throws Exception {
-        root = new CertificateBuilder().subject("CN=root").setIsCertificateAuthority(true).buildSelfSigned();
+        root = new CertificateBuilder()
+                .subject("CN=root")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
         KeyStore roots = KeyStore.getInstance("JKS"); // whose certificates are read without the password
         roots.load(null, null);
         roots.setCertificateEntry("root", root.getCertificate());
@@ -219,8 +222,13 @@ class CheckEngineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"shop,1,HTTP 200", "other,1,TLS: the certificate is for another host", "shop,-1,TLS: the certificate has expired"})
-    void httpsTakesATrustedCertificateForItsHostUntilItsEnd(String host, int weeksLeft, String output) throws Exception {
+    @CsvSource({
+        "shop,1,HTTP 200",
+        "other,1,TLS: the certificate is for another host",
+        "shop,-1,TLS: the certificate has expired"
+    })
+    void httpsTakesATrustedCertificateForItsHostUntilItsEnd(String host, int weeksLeft, String output)
+            throws Exception {
         Instant end = root.getCertificate().getNotBefore().toInstant().plus(Duration.ofDays(weeksLeft * 7L));
         listenWith(new CertificateBuilder()
                 .subject("CN=service")
@@ -230,7 +238,9 @@ class CheckEngineTest {
                 .buildIssuedBy(root)
                 .toKeyManagerFactory());
         var question = new HttpQuestion("", "", Map.of("host", host), List.of(), "");
-        assertThat(answered(target(server.getLocalPort(), true, false), question, OK).output()).startsWith(output);
+        assertThat(answered(target(server.getLocalPort(), true, false), question, OK)
+                        .output())
+                .startsWith(output);
     }
 
     @ParameterizedTest

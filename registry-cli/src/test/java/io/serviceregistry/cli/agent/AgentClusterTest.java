@@ -186,12 +186,14 @@ class AgentClusterTest {
     @Test
     void theFirstAnswerAboutAServiceSaysConnected() {
         AtomicInteger names = new AtomicInteger();
-        soon().untilAsserted(() -> { // again, if a watch did lose its node
-            for (int i = 0; i < 20; i++) {
-                assertThat(agent.call("GET /v1/services/new" + names.incrementAndGet() + "?wait=1m", ""))
-                        .contains("'connected':true");
-            }
-        });
+        soon().untilAsserted(
+                        () -> { // again, if a watch did lose its node
+                            for (int i = 0; i < 20; i++) {
+                                assertThat(agent.call(
+                                                "GET /v1/services/new" + names.incrementAndGet() + "?wait=1m", ""))
+                                        .contains("'connected':true");
+                            }
+                        });
     }
 
     @Test

@@ -79,7 +79,8 @@ final class ProbeRules {
                 number(
                         path + ".timeout_millis",
                         probe.timeoutMillis(),
-                        Schedule.defaultTimeout(Duration.ofMillis(intervalMillis), failures).toMillis(),
+                        Schedule.defaultTimeout(Duration.ofMillis(intervalMillis), failures)
+                                .toMillis(),
                         MIN_TIMEOUT_MILLIS,
                         MAX_TIMEOUT_MILLIS),
                 runs(path + ".successes", probe.successes(), DEFAULT_SUCCESSES),

@@ -142,7 +142,9 @@ class TlsPortsClusterTest {
     @Test
     void noNodeSpeaksForAnotherToAPeer() throws Exception {
         List<String> methods = Stream.of(
-                        PeerServiceGrpc.getServiceDescriptor(), MembershipServiceGrpc.getServiceDescriptor(), CheckerServiceGrpc.getServiceDescriptor())
+                        PeerServiceGrpc.getServiceDescriptor(),
+                        MembershipServiceGrpc.getServiceDescriptor(),
+                        CheckerServiceGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .map(MethodDescriptor::getFullMethodName)
                 .toList();

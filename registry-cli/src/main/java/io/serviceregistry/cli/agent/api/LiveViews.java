@@ -104,7 +104,8 @@ final class LiveViews {
             // A new view has its instances a moment before it says that it is connected.
             boolean beginning = first instanceof WatchState.Connecting && first.equals(view.state());
             return view.state().refusal().isPresent()
-                    || (!beginning && known.source() != ServiceSnapshot.Source.NONE
+                    || (!beginning
+                            && known.source() != ServiceSnapshot.Source.NONE
                             && !after.equals(Long.toString(known.revision())));
         }
 

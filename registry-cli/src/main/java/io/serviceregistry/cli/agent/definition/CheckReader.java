@@ -40,7 +40,9 @@ final class CheckReader {
         List<String> kinds =
                 KINDS.stream().filter(kind -> check.find(kind).isPresent()).toList();
         if (kinds.isEmpty()) { // such as tcp: alone
-            kinds = KINDS.stream().filter(kind -> check.findWritten(kind).isPresent()).toList();
+            kinds = KINDS.stream()
+                    .filter(kind -> check.findWritten(kind).isPresent())
+                    .toList();
         }
         if (kinds.size() != 1) {
             throw entry.wrong("exactly one of " + String.join(", ", KINDS));
@@ -120,7 +122,8 @@ final class CheckReader {
     }
 
     private static String method(Value method, Section check) {
-        if (method.word().equals("head") && !check.find("body-contains").map(Value::text).orElse("").isEmpty()) {
+        if (method.word().equals("head")
+                && !check.find("body-contains").map(Value::text).orElse("").isEmpty()) {
             throw method.wrong("one that gets a body, as body-contains is given");
         }
         return method.name(DefinitionReader.MAX_SHORT_NAME);

@@ -92,7 +92,9 @@ public final class Document {
             }
             return new Value(place, name, Value.Shape.LIST, "", parts);
         }
-        return parser.hasToken(JsonToken.VALUE_NULL) ? new Value(place, name, Value.Shape.NOTHING, "", parts) : Value.of(place, name, parser.getText());
+        return parser.hasToken(JsonToken.VALUE_NULL)
+                ? new Value(place, name, Value.Shape.NOTHING, "", parts)
+                : Value.of(place, name, parser.getText());
     }
 
     private String place() {

@@ -65,7 +65,8 @@ public final class Value {
     /** Stripped, for places where the author of a variable would believe it expanded. Quotes nothing: it may be a secret. */
     String literal() {
         if (text().contains("${")) {
-            throw new DefinitionException(place, key + ": a variable (expected: the value itself; nothing is expanded)");
+            throw new DefinitionException(
+                    place, key + ": a variable (expected: the value itself; nothing is expanded)");
         }
         return text().strip();
     }

@@ -110,10 +110,7 @@ class CommandProberClusterTest {
     }
 
     private PendingFinding probe(List<String> words) {
-        return new CommandProber(
-                        new Question.Command(words, folder),
-                        task -> new Thread(task).start(),
-                        said -> {})
+        return new CommandProber(new Question.Command(words, folder), task -> new Thread(task).start(), said -> {})
                 .probe();
     }
 }

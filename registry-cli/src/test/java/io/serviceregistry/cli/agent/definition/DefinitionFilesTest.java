@@ -106,9 +106,20 @@ class DefinitionFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"zone: null", "metadata: ~", "checks:", "id:", "endpoints:", "check: {http: /, tcp: null, headers: null}"})
+    @ValueSource(
+            strings = {
+                "zone: null",
+                "metadata: ~",
+                "checks:",
+                "id:",
+                "endpoints:",
+                "check: {http: /, tcp: null, headers: null}"
+            })
     void nullIsAsGoodAsLeftOut(String line) throws IOException {
-        assertThat(new DefinitionFiles(write("web.yaml", WEB + "  " + line)).definitions().instances().values())
+        assertThat(new DefinitionFiles(write("web.yaml", WEB + "  " + line))
+                        .definitions()
+                        .instances()
+                        .values())
                 .extracting(Definition::spec)
                 .containsExactly(InstanceSpec.of("web", "web_1:80", "http://web_1"));
     }
