@@ -139,7 +139,7 @@ public final class Agent {
         long nowNanos = clock.monotonicNanos();
         for (Iterator<KeptInstance> all = kept.values().iterator(); all.hasNext(); ) {
             KeptInstance instance = all.next();
-            if (instance.hasDrained(drain, nowNanos)) {
+            if (instance.hasDrained(drain, nowNanos) && (ending || !instance.awaitsRegistry())) {
                 instance.close();
                 all.remove();
             } else {

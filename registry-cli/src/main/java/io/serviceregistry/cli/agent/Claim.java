@@ -68,6 +68,14 @@ final class Claim {
         return current.isDraining();
     }
 
+    /** Whether closing now might leave the instance behind: the client tries to deregister for seconds only. */
+    boolean awaitsRegistry() {
+        RegistrationState state = current.registration.state();
+        return current.registration.refusal().isEmpty()
+                && (state instanceof RegistrationState.Unreachable
+                        || (state instanceof RegistrationState.Registered && !isDraining()));
+    }
+
     /** How it stood at the last step, for people. */
     String words() {
         return words;

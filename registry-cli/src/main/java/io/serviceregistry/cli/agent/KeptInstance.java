@@ -95,6 +95,10 @@ final class KeptInstance {
         return leaving && (claim == null || drain.isZero() || nowNanos - drainsFromNanos >= drain.toNanos());
     }
 
+    boolean awaitsRegistry() {
+        return claim != null && claim.awaitsRegistry();
+    }
+
     void close() {
         checks.stop();
         if (claim != null) {

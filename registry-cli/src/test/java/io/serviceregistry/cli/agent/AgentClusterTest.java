@@ -261,6 +261,8 @@ class AgentClusterTest {
                 .withZone("rival")
                 .withLease(LeasePolicy.withoutTtl()));
         agent.awaitLog("rivalled/1: somebody else");
+        put("removed/1", "{'ttl': '1h'}");
+        agent.awaitLog("removed/1: registered");
         put("steady/1", "{'ttl': '" + TTL.toSeconds() + "s'}");
         soon().untilAsserted(() ->
                 assertThat(agent.call("GET /v1/services/steady", "")).contains("'status':'UP'"));
@@ -270,6 +272,7 @@ class AgentClusterTest {
 
         assertThat(node.stop()).isEmpty();
         long stopped = System.nanoTime();
+        assertThat(agent.call("DELETE /v1/instances/removed/1", "")).startsWith("202");
         agent.define("edited", "zone: b, check: {command: 'echo fine$REGISTRY_SECRET', timeout: 1m}");
         latecomer = new AgentProcess(folder.resolve("b"), address(), "0s");
         latecomer.define(
@@ -325,6 +328,12 @@ class AgentClusterTest {
                 .extracting(Instance::status, Instance::reason)
                 .containsExactly(UP, ChangeReason.REPLACED);
         assertThat(instance("edited").spec().checks()).extracting(Check::output).containsExactly("fine");
+    }
+
+    @Test
+    @Order(OUTAGE + 3)
+    void anInstanceRemovedInTheOutageIsDeregisteredAfterIt() {
+        soon().untilAsserted(() -> assertGone("removed"));
     }
 
     @Test
