@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
         name = "agent",
         description = {
             "Register services that know nothing of the registry, and check them.",
-            "Stays until it is interrupted; then drains and deregisters. Files, API and labels are described in"
+            "Stays until it is interrupted; then drains and deregisters. SIGHUP ends it only at a terminal. Files, API and labels are described in"
                     + " agent/reference.yaml, below cluster-config or a package's config."
         })
 final class AgentCommand implements Callable<Integer> {

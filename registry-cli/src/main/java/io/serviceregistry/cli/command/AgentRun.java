@@ -53,6 +53,7 @@ final class AgentRun {
         if (files != null && options.validate) {
             return validate(files.definitions());
         }
+        HangUp.survive(() -> say("SIGHUP changes nothing: files are read again whenever they change"));
         // Before the first lookup. Java would keep an address for 30 s and its lack for 10, while containers come and
         // go.
         Security.setProperty("networkaddress.cache.ttl", "2");

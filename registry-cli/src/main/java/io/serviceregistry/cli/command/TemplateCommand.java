@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "template",
         description = {
-            "Write files from Mustache templates, such as the upstreams of a proxy, and keep them current until interrupted. While the registry is away they stay as they are.",
+            "Write files from Mustache templates, such as the upstreams of a proxy, and keep them current until interrupted. While the registry is away they stay as they are. SIGHUP ends it only at a terminal.",
             "",
             "  {{#service payments}}",
             "  server {{address}} weight={{weight}};",
@@ -101,6 +101,9 @@ final class TemplateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Map<Path, FileTemplate> templates = TemplateArguments.read(pairs, namespace.value());
+        if (!once) {
+            HangUp.survive(() -> notice("SIGHUP changes nothing: templates are read at the start"));
+        }
         try (RegistryClient client = session.connectForLong()) {
             Map<ViewQuery, ServiceView> views = new LinkedHashMap<>();
             templates

@@ -197,6 +197,15 @@ class AgentClusterTest {
     }
 
     @Test
+    void aHangUpEndsNothing() throws Exception {
+        agent.awaitLog("Read .");
+        Processes.signal("HUP", agent.process);
+
+        put("survivor/1", "{}");
+        awaitStatus("survivor", UP);
+    }
+
+    @Test
     void aWatchIsAnsweredByTheNextChange() throws Exception {
         String none = agent.call("GET /v1/services/awaited?wait=1m", "");
         assertThat(none).contains("'empty_reason':'NO_SUCH_SERVICE'");
