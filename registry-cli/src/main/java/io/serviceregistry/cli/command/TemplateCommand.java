@@ -18,6 +18,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "",
             "  {{#service payments}}",
             "  server {{address}} weight={{weight}};",
-            "  {{/service payments}}",
+            "  {{/service}}",
             "",
             "The section 'service [NAMESPACE/]NAME [SELECTOR]' repeats for each healthy instance with an address; with ^ for # it stands where there is none. Within it:",
             "  address, host, port, scheme  of the first endpoint; address is host:port",
@@ -113,6 +114,7 @@ final class TemplateCommand implements Callable<Integer> {
             Rendering rendering = new Rendering(
                     templates, query -> Objects.requireNonNull(views.get(query)).current());
             awaitRegistry(views.values());
+            views.values().forEach(this::noteIfUnknown);
             if (once) {
                 publish(rendering.findTexts().orElseThrow());
             } else {
@@ -131,6 +133,14 @@ final class TemplateCommand implements Callable<Integer> {
                 throw away;
             }
             notice(away.getMessage() + "; the files stay as they are until the registry answers");
+        }
+    }
+
+    /** It may be misspelt, or yet to come. */
+    private void noteIfUnknown(ServiceView view) {
+        if (view.isConnected() && view.current().all().isEmpty()) {
+            notice("no instance of " + view.query().namespace() + '/' + view.query().service()
+                    + " is registered or selected: its list is empty");
         }
     }
 
@@ -171,12 +181,12 @@ final class TemplateCommand implements Callable<Integer> {
             owesReload = true;
             session.answer(
                     event("written").put("file", file.toString()),
-                    () -> session.terminal().answer("wrote " + file));
+                    () -> session.terminal().answer(dated("wrote " + file)));
         });
         if (owesReload && reload != null) {
             new Reload(reload, reloadTimeout, session.locale()).run();
             owesReload = false;
-            session.answer(event("reloaded"), () -> session.terminal().answer("reloaded"));
+            session.answer(event("reloaded"), () -> session.terminal().answer(dated("reloaded")));
         }
     }
 
@@ -185,6 +195,10 @@ final class TemplateCommand implements Callable<Integer> {
     }
 
     private void notice(String line) {
-        session.terminal().notice("registryctl: " + Printable.of(line));
+        session.terminal().notice(dated("registryctl: " + Printable.of(line)));
+    }
+
+    private String dated(String line) {
+        return once ? line : session.clock().now().truncatedTo(ChronoUnit.SECONDS) + " " + line;
     }
 }

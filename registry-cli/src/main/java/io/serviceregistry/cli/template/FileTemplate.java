@@ -8,6 +8,8 @@ import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ViewQuery;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,6 +25,7 @@ import java.util.regex.Pattern;
 /** A template, and the services that it names. Its mistakes show when it is read, not when the first instance comes or the last one goes. */
 public final class FileTemplate {
     private static final Pattern SERVICE = Pattern.compile("service\\s+(?:([^\\s/]+)/)?([^\\s/]+)(?:\\s+(.+))?");
+    private static final Pattern SERVICE_TAG = Pattern.compile("\\{\\{([#^/])\\s*(service(?:\\s[^}]*)?)}}");
     private static final Set<String> OF_THE_LIBRARY = Set.of(".", "this", "-first", "-last", "-index");
 
     private static final Mustache.Compiler COMPILER = Mustache.compiler()
@@ -53,7 +56,7 @@ public final class FileTemplate {
     public FileTemplate(String source, String text, String namespace) {
         this.source = source;
         try {
-            this.template = COMPILER.compile(text);
+            this.template = COMPILER.compile(withFullEnds(text));
         } catch (MustacheException | IndexOutOfBoundsException e) {
             throw wrong(String.valueOf(e.getMessage()));
         }
@@ -77,6 +80,21 @@ public final class FileTemplate {
         } catch (MustacheException.Context e) {
             throw wrong("line " + e.lineNo + ": '" + e.key + "' (expected: within a section {{#service NAME}})");
         }
+    }
+
+    /** Mustache wants name and selector again at the end of a section; here the word service will do. */
+    private static String withFullEnds(String text) {
+        Deque<String> open = new ArrayDeque<>();
+        return SERVICE_TAG.matcher(text).replaceAll(tag -> {
+            if (!tag.group(1).equals("/")) {
+                open.push(tag.group(2));
+                return "$0";
+            }
+            String begun = open.poll();
+            return begun != null && tag.group(2).strip().equals("service")
+                    ? Matcher.quoteReplacement("{{/" + begun + "}}")
+                    : "$0";
+        });
     }
 
     private CliException wrong(String what) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code registryctl template} before a real node. */
 class TemplateClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final String IDS = "{{#service pay}}\r\n{{id}}\r\n{{/service pay}}\r\n";
+    private static final String IDS = "{{#service pay}}\r\n{{id}}\r\n{{/service}}\r\n";
 
     @TempDir
     private Path folder;
@@ -39,6 +39,9 @@ class TemplateClusterTest {
                         .addresses(registry.address())
                         .callDeadline(PATIENCE)
                         .build()) {
+            RunningCommand early = template(registry.address(), "out", "--once", "--timeout=1m");
+            assertThat(early.awaitEnd()).isZero();
+            assertThat(early.printed().err()).contains("no instance of default/pay");
             register(client, "p1");
             assertOnceMakesUpForAReloadThatHung(registry.address());
 
@@ -85,7 +88,7 @@ class TemplateClusterTest {
                 .isEqualTo(4);
         try (RunningCommand template = template(nobody(), "out", "--timeout=100ms")) {
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(template.printed().err()).contains("the files stay"));
+                    .untilAsserted(() -> assertThat(template.printed().err()).containsPattern("\\dZ .*the files stay"));
         }
 
         assertThat(folder.resolve("out")).hasContent("p1");
