@@ -25,7 +25,8 @@ final class HangUp {
                     .invoke(
                             null,
                             signal.getConstructor(String.class).newInstance("HUP"),
-                            MethodHandleProxies.asInterfaceInstance(handler, MethodHandles.dropArguments(run, 0, signal)));
+                            MethodHandleProxies.asInterfaceInstance(
+                                    handler, MethodHandles.dropArguments(run, 0, signal)));
         } catch (ReflectiveOperationException ignored) {
             // This system has no such signal, or Java runs with -Xrs.
         }

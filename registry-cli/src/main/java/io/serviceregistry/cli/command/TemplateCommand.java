@@ -139,8 +139,8 @@ final class TemplateCommand implements Callable<Integer> {
     /** It may be misspelt, or yet to come. */
     private void noteIfUnknown(ServiceView view) {
         if (view.isConnected() && view.current().all().isEmpty()) {
-            notice("no instance of " + view.query().namespace() + '/' + view.query().service()
-                    + " is registered or selected: its list is empty");
+            notice("no instance of " + view.query().namespace() + '/'
+                    + view.query().service() + " is registered or selected: its list is empty");
         }
     }
 
