@@ -19,6 +19,8 @@
     <gson.version>2.13.2</gson.version>
     <logback.version>1.5.34</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
+    <!-- For Javadoc, which fails where no class is public. -->
+    <show>package</show>
   </properties>
 
   <dependencyManagement>
