@@ -13,7 +13,8 @@ import java.util.List;
 
 /** The measures that put the same load on both systems in turn. */
 final class Loads {
-    private static final List<Integer> CALLERS = List.of(256, 64, 1); // many warm the nodes soonest
+    private static final List<Integer> CALLERS = List.of(1, 64, 256);
+    private static final List<Integer> MANY_FIRST = List.of(256, 64, 1); // many warm the nodes soonest
     private static final int MANY_CALLERS = 256;
     private static final int SERVICES = 100;
     private static final int STREAMS = 256;
@@ -40,7 +41,7 @@ final class Loads {
         InstanceNames theirs = new InstanceNames("registrations");
         return with(pair, plan, (registry, peer) -> {
             List<Comparison> comparisons = new ArrayList<>();
-            for (int callers : CALLERS) {
+            for (int callers : plan.further() ? MANY_FIRST : CALLERS) {
                 Workload.Size size = size(plan, callers, 1, Freshness.LINEARIZABLE);
                 comparisons.addAll(pair.compare(
                         plan,
