@@ -42,16 +42,28 @@ public record NodeJava(Path javaHome, String classPath, String mainClass, List<S
     /** The same with the flags of {@code registryctl cluster up}, whose {@code NodeJvm} says why. */
     public NodeJava asInALocalCluster() {
         List<String> local = new ArrayList<>(LOCAL_FLAGS);
-        if (Runtime.getRuntime().availableProcessors() <= 4) {
+        if (hasFewProcessors()) {
             local.add("-XX:TieredStopAtLevel=1");
         }
         return withFlags(local);
+    }
+
+    /** As {@code bin/registry-node} has it, which says why. */
+    private static List<String> inlining() {
+        return hasFewProcessors()
+                ? List.of("-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6")
+                : List.of();
+    }
+
+    private static boolean hasFewProcessors() {
+        return Runtime.getRuntime().availableProcessors() <= 4;
     }
 
     /** The command that runs another program on this Java, with these flags. */
     public List<String> running(String jars, String program, String... arguments) {
         List<String> command =
                 new ArrayList<>(List.of(javaHome.resolve("bin/java").toString()));
+        command.addAll(inlining());
         command.addAll(flags);
         command.addAll(List.of("-cp", jars, program));
         command.addAll(List.of(arguments));
@@ -72,6 +84,7 @@ public record NodeJava(Path javaHome, String classPath, String mainClass, List<S
     List<String> command(Path config, String... more) {
         List<String> command = new ArrayList<>();
         command.add(javaHome.resolve("bin").resolve("java").toString());
+        command.addAll(inlining());
         command.addAll(flags);
         String classes = System.getProperty("registry-bench.node-classes", ""); // by the script
         if (!classes.isEmpty()) {
