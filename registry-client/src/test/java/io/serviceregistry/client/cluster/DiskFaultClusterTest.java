@@ -47,6 +47,7 @@ class DiskFaultClusterTest {
 
     @Test
     void leadershipLeavesADiskWhoseFsyncTakesSeconds() {
+        rehearse();
         List<Registration> kept = IntStream.range(0, 50)
                 .mapToObj(i -> client.keepRegistered(InstanceSpec.of(InstanceKey.of("kept", "k" + i))
                         .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(5)))))
@@ -163,6 +164,15 @@ class DiskFaultClusterTest {
         register(); // the others go on
         nodes.start(sick);
         observer.awaitReady();
+    }
+
+    /** On a starved machine the first registrations of four cold JVMs take longer than a short lease, whatever the disk does. */
+    private void rehearse() {
+        IntStream.range(0, 50).forEach(i -> register());
+        try (Registration first = client.keepRegistered(InstanceSpec.of(InstanceKey.of("rehearsed", "r"))
+                .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(2))))) {
+            await().atMost(PATIENCE).until(() -> first.counters().renewals() > 0);
+        }
     }
 
     /** Where a node keeps its log, term and vote. */
