@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Many watches of the same, and when each of them is told of a change. Used by one thread. */
 final class FanOut implements AutoCloseable {
@@ -18,6 +19,7 @@ final class FanOut implements AutoCloseable {
     private final CountDownLatch synced;
     private final AtomicLong bytes = new AtomicLong();
     private volatile Round round = new Round(0);
+    private volatile @Nullable Status end; // of any watch
 
     /** A change on its way to all. */
     private static final class Round {
@@ -48,7 +50,9 @@ final class FanOut implements AutoCloseable {
 
                 @Override
                 public void ended(Status status) {
-                    // Whoever waits for it says so.
+                    end = status;
+                    synced.countDown();
+                    round.left.countDown();
                 }
             }));
         }
@@ -80,10 +84,13 @@ final class FanOut implements AutoCloseable {
         return bytes.get();
     }
 
-    private static void await(CountDownLatch latch, String what) {
+    private void await(CountDownLatch latch, String what) {
         try {
             if (!latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException(latch.getCount() + " watches: not all " + what);
+            }
+            if (end != null) {
+                throw new IllegalStateException("a watch has ended: " + end);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

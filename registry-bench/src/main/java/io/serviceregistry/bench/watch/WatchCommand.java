@@ -74,7 +74,9 @@ public final class WatchCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.print(Environment.ofMachine(checkout, run.path()).text());
         NodeJava java = NodeJava.ofCheckout(checkout).withFlags(List.of("-Xms1g", "-Xmx1g", "-XX:+UseG1GC"));
-        try (RegistryCluster cluster = new RegistryCluster(3, run.path().resolve("registry"), java, "");
+        // The idle watches may not have ended yet when the others begin.
+        String settings = "watch: {max-watches: " + Math.min(1_000_000, 3L * watches + 1) + "}\n";
+        try (RegistryCluster cluster = new RegistryCluster(3, run.path().resolve("registry"), java, settings);
                 RegistryClient client = RegistryClient.builder()
                         .addresses(cluster.addresses())
                         .callDeadline(WAIT)
