@@ -120,6 +120,7 @@ class LivingThroughClusterTest {
                 changeWhatThereIs();
                 assertThatAllIsWell();
                 nodes.start(id);
+                awaitAllReady();
                 assertThatAllIsWell();
             }
 
@@ -128,6 +129,7 @@ class LivingThroughClusterTest {
             elapse(TTL.multipliedBy(3));
             assertThat(view.current().all()).as("served from memory").isEqualTo(known);
             nodes.ids().forEach(nodes::start);
+            awaitAllReady();
             changeWhatThereIs();
             assertThatAllIsWell();
             assertThat(registration.counters().reRegistrations())
@@ -157,6 +159,13 @@ class LivingThroughClusterTest {
             assertThat(probe.failuresSince(from))
                     .as("calls go on all the while")
                     .isEmpty();
+        }
+    }
+
+    /** The start of a process may take longer than a call. */
+    private void awaitAllReady() {
+        try (ClusterObserver observer = new ClusterObserver(nodes)) {
+            observer.awaitReady();
         }
     }
 
