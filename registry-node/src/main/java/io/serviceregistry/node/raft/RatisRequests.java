@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -27,6 +28,7 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
+import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RatisRequests {
     private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * Ratis has one exception for a hand-over that it refuses and for one that it gives up. These are the words of its
+     * refusals, in {@code RaftServerImpl.transferLeadershipAsync} and {@code TransferLeadership.start}.
+     */
+    private static final Pattern REFUSED_HAND_OVER = Pattern.compile(" refused to transfer leadership |: a previous ");
 
     private final RaftServer server;
     private final RaftGroupId group;
@@ -83,10 +91,7 @@ final class RatisRequests {
     CompletableFuture<Void> transferLeadership(@Nullable RaftPeerId successor, Duration timeout) {
         TransferLeadershipRequest request = new TransferLeadershipRequest(
                 asker, server.getId(), group, calls.incrementAndGet(), successor, timeout.toMillis());
-        return ask(() -> judged(
-                server.transferLeadershipAsync(request),
-                "leadership has not moved yet",
-                why -> new MembershipRefusedException("leadership stays where it is: " + why.getMessage())));
+        return ask(() -> judged(server.transferLeadershipAsync(request), RatisRequests::notMoved));
     }
 
     /**
@@ -105,51 +110,67 @@ final class RatisRequests {
                         .setServersInCurrentConf(RaftPeers.of(present))
                         .setServersInNewConf(RaftPeers.of(voters))
                         .build());
-        return ask(() -> judged(
-                server.setConfigurationAsync(request), "the members are not changed yet", RatisRequests::unchanged));
+        return ask(() -> {
+            // Ratis says "not the leader" of a change that it has begun too, when it is deposed. Only before it is a
+            // no.
+            if (!server.getDivision(group).getInfo().isLeader()) {
+                throw notLeader();
+            }
+            return judged(server.setConfigurationAsync(request), RatisRequests::notChanged);
+        });
     }
 
-    private static RuntimeException unchanged(Throwable why) {
+    private static RuntimeException notMoved(Throwable why) {
+        if (why instanceof NotLeaderException || isNotReadyToLead(why)) {
+            return notLeader();
+        }
+        if (why instanceof TransferLeadershipException
+                && REFUSED_HAND_OVER.matcher(why.getMessage()).find()) {
+            return new MembershipRefusedException("leadership stays where it is: " + why.getMessage());
+        }
+        return new IndeterminateOutcomeException("leadership has not moved yet: " + why.getMessage());
+    }
+
+    private static RuntimeException notChanged(Throwable why) {
+        if (isNotReadyToLead(why)) {
+            return notLeader();
+        }
         if (why instanceof ReconfigurationInProgressException) {
             return new MembershipRefusedException("another change of the members is under way");
         }
         if (why instanceof SetConfigurationException) {
             return new MembershipRefusedException("the members have changed since they were looked at");
         }
-        return new IllegalStateException("the members cannot be changed", why);
+        return new IndeterminateOutcomeException("the members are not changed yet: " + why.getMessage());
     }
 
     /**
-     * What became of a request. Ratis refuses at once, or begins; what has begun may come to it even after it was answered
-     * otherwise, with the next leader too.
-     *
-     * @param notYet says so of one that has begun
-     * @param refusal says so of one that a leader has refused
+     * What became of a request. Ratis refuses, or begins; what has begun may come to it even after it was answered otherwise,
+     * with the next leader too. So a no needs an answer that Ratis gives only before it begins. How soon an answer came proves
+     * nothing, as this thread may have stalled.
      */
     private static CompletableFuture<Void> judged(
-            CompletableFuture<RaftClientReply> answer, String notYet, Function<Throwable, RuntimeException> refusal) {
-        boolean begun = !answer.isDone();
+            CompletableFuture<RaftClientReply> answer, Function<Throwable, RuntimeException> verdict) {
         return answer.handle((reply, failure) -> {
             Throwable why = reply != null
                     ? reply.getException()
                     : failure instanceof CompletionException ? failure.getCause() : failure;
-            if (why == null) {
-                return null;
+            if (why != null) {
+                throw verdict.apply(why);
             }
-            if (begun) {
-                throw new IndeterminateOutcomeException(notYet + ": " + why.getMessage());
-            }
-            throw isNoLeader(why)
-                    ? new NotProposedException(NotProposedException.Reason.NOT_LEADER)
-                    : refusal.apply(why);
+            return null;
         });
     }
 
-    private static boolean isNoLeader(Throwable why) {
-        return why instanceof NotLeaderException
-                || why instanceof LeaderNotReadyException
+    /** {@code RaftServerImpl} says these in {@code checkLeaderState} and {@code assertLifeCycleState}, before it begins. */
+    private static boolean isNotReadyToLead(Throwable why) {
+        return why instanceof LeaderNotReadyException
                 || why instanceof LeaderSteppingDownException
                 || why instanceof ServerNotReadyException;
+    }
+
+    private static NotProposedException notLeader() {
+        return new NotProposedException(NotProposedException.Reason.NOT_LEADER);
     }
 
     private interface Request<T> {

@@ -8,6 +8,8 @@ import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.MembershipRefusedException;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.testkit.Fixtures;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
@@ -95,6 +99,40 @@ class RatisRequestsClusterTest {
 
         assertFailure(leader.handOver("n3", Duration.ofMillis(100))).isInstanceOf(IndeterminateOutcomeException.class);
         assertFailure(follower.handOver("n3", PATIENCE)).isInstanceOf(NotProposedException.class);
+    }
+
+    @Test
+    void whatHasBegunIsNotCalledRefusedHoweverLateItsAnswerIsLookedAt() {
+        RaftMembers members = new RaftMembers(directory, 4); // n3 is down, n4 no member
+        RaftMember leader = start(members, "n1", 3);
+        RaftMember follower = start(members, "n2", 3);
+        leader.lead();
+        List<Member> present = leader.node().members();
+
+        assertFailure(stalling(leader, () -> {}).transferLeadership(RaftPeerId.valueOf("n3"), Duration.ofMillis(100)))
+                .isInstanceOf(IndeterminateOutcomeException.class);
+        assertFailure(stalling(follower, () -> {}).changeVoters(present, members.all()))
+                .isInstanceOf(NotProposedException.class);
+
+        Runnable deposed = () -> assertThat(leader.node().stepDown(PATIENCE)).succeedsWithin(PATIENCE);
+        assertFailure(stalling(leader, deposed).changeVoters(present, members.all()))
+                .isInstanceOf(IndeterminateOutcomeException.class);
+    }
+
+    /** Asks on a thread that stalls when Ratis has been asked: through {@code meanwhile}, and until the answer is there. */
+    private static RatisRequests stalling(RaftMember member, Runnable meanwhile) {
+        RaftServer.Division division = member.node().division();
+        InvocationHandler stalls = (proxy, method, arguments) -> {
+            Object result = method.invoke(division.getRaftServer(), arguments);
+            if (result instanceof CompletableFuture<?> answer) {
+                meanwhile.run();
+                assertThat(answer.handle((reply, failure) -> true)).succeedsWithin(PATIENCE);
+            }
+            return result;
+        };
+        RaftServer server = (RaftServer)
+                Proxy.newProxyInstance(RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, stalls);
+        return new RatisRequests(server, division.getMemberId().getGroupId(), Runnable::run);
     }
 
     private static AbstractThrowableAssert<?, ?> assertFailure(CompletableFuture<Void> request) {
