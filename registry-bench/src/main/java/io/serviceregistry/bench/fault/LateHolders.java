@@ -6,13 +6,16 @@ import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewalStatus;
+import io.serviceregistry.proto.v1.RequestId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +67,7 @@ final class LateHolders {
     void register(int count) {
         List<CompletableFuture<Holder>> grants = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            grants.add(grant("late-%04d".formatted(i), i, MAX_GRANT_TRIES));
+            grants.add(grant("late-%04d".formatted(i), i));
         }
         for (CompletableFuture<Holder> grant : grants) {
             Holder holder = grant.join();
@@ -74,23 +77,28 @@ final class LateHolders {
         }
     }
 
-    /** Registers an instance, at one node after the other until one answers; each try takes over what was granted before. */
-    private CompletableFuture<Holder> grant(String instanceId, int firstNode, int tries) {
+    private CompletableFuture<Holder> grant(String instanceId, int firstNode) {
         RegisterRequest request = RegisterRequest.newBuilder()
+                // Without an id a try that was given up could come last, and take the lease from its holder.
+                .setRequestId(RequestId.newBuilder()
+                        .setClientId(UUID.randomUUID().toString())
+                        .setSequence(1))
                 .setInstance(InstanceSpec.newBuilder()
                         .setKey(InstanceKey.newBuilder().setService(SERVICE).setInstanceId(instanceId))
                         .setLease(LeasePolicy.newBuilder()
                                 .setTtlMillis(TTL.toMillis())
                                 .setNeverRemove(true)))
                 .build();
-        long callNanos = System.nanoTime();
-        return nodes.get(firstNode % nodes.size())
+        LeaseLife life = new LeaseLife(instanceId, TTL.toNanos(), System.nanoTime());
+        return insist(request, firstNode, MAX_GRANT_TRIES).thenApply(granted -> new Holder(granted.getLeaseId(), life));
+    }
+
+    /** Asks one node after the other until one answers. */
+    private CompletableFuture<RegisterResponse> insist(RegisterRequest request, int node, int tries) {
+        return nodes.get(node % nodes.size())
                 .call(RegistrationServiceGrpc.getRegisterMethod(), request, GRANT_DEADLINE)
-                .thenApply(granted ->
-                        new Holder(granted.getLeaseId(), new LeaseLife(instanceId, TTL.toNanos(), callNanos)))
-                .exceptionallyCompose(failure -> tries > 1
-                        ? grant(instanceId, firstNode + 1, tries - 1)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        tries > 1 ? insist(request, node + 1, tries - 1) : CompletableFuture.failedFuture(failure));
     }
 
     void stop() {
