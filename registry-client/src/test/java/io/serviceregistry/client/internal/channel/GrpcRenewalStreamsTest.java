@@ -1,0 +1,116 @@
+package io.serviceregistry.client.internal.channel;
+
+import static io.serviceregistry.client.testkit.Patience.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.serviceregistry.client.internal.lease.LeaseHolder;
+import io.serviceregistry.client.internal.lease.LeaseKeeper;
+import io.serviceregistry.client.testkit.ManualScheduler;
+import io.serviceregistry.client.testkit.ScriptedNode;
+import io.serviceregistry.client.testkit.Seeds;
+import io.serviceregistry.proto.v1.KeepAliveRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Renewals on real sockets and a manual clock, which never reaches a timeout. gRPC's callbacks run on the test's thread. */
+class GrpcRenewalStreamsTest {
+    private static final Duration TTL = Duration.ofMinutes(1);
+    private static final Duration A_FEW_TICKS = Duration.ofMillis(100);
+
+    /** Permits pings, as real nodes do: a connection that is cut for them would have everything sent again too. */
+    private final ScriptedNode node = new ScriptedNode("n1", server -> server.permitKeepAliveTime(1, TimeUnit.SECONDS));
+
+    private final ScriptedNode next = new ScriptedNode("n2");
+    private final List<String> ring = List.of(node.address(), next.address());
+    private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
+    private final NodeChannels channels = new NodeChannels(ring, callbacks::add, null, null);
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (from, header) -> {});
+    private final LeaseKeeper keeper =
+            new LeaseKeeper(scheduler, streams, () -> ring, new SplittableRandom(Seeds.seed()));
+    private final RecordingHolder holder = new RecordingHolder();
+
+    @BeforeEach
+    void connect() {
+        streams.deliverTo(keeper);
+    }
+
+    @AfterEach
+    void close() {
+        channels.close();
+        node.close();
+        next.close();
+    }
+
+    @Test
+    void whatAReplacedStreamLeavesUnansweredIsSentAgain() {
+        node.script(request ->
+                ((KeepAliveRequest) request).getLeaseIds(0) == 2 ? ScriptedNode.SILENCE : node.obey(request));
+        renew(1);
+        eventually(() -> assertThat(holder.renewed).containsExactly(1L));
+        renew(2);
+
+        retireTheConnection();
+        renew(3); // over a successor too, which takes over with its answer
+
+        eventually(() -> assertThat(holder.renewed).containsExactlyInAnyOrder(1L, 2L, 3L));
+        assertThat(node.keepAliveStreams()).isEqualTo(2);
+        assertThat(next.received(KeepAliveRequest.class))
+                .flatMap(KeepAliveRequest::getLeaseIdsList)
+                .containsExactly(2L);
+    }
+
+    private void renew(long leaseId) {
+        keeper.keep(leaseId, TTL.toNanos(), scheduler.nowNanos() - TTL.toNanos() / 3, holder);
+        scheduler.advance(A_FEW_TICKS);
+    }
+
+    /** As the GOAWAY for its age does: the channel leaves READY, and its streams go on. */
+    private void retireTheConnection() {
+        ManagedChannel channel = Objects.requireNonNull(channels.channelTo(node.address()));
+        AtomicBoolean told = new AtomicBoolean();
+        channel.notifyWhenStateChanged(ConnectivityState.READY, () -> told.set(true)); // after the streams are
+        channel.enterIdle();
+        eventually(() -> assertThat(told).isTrue());
+    }
+
+    private void eventually(Runnable assertion) {
+        await().pollInSameThread().untilAsserted(() -> {
+            for (Runnable callback = callbacks.poll(); callback != null; callback = callbacks.poll()) {
+                callback.run();
+            }
+            scheduler.drain();
+            assertion.run();
+        });
+    }
+
+    private static final class RecordingHolder implements LeaseHolder {
+        final List<Long> renewed = new ArrayList<>();
+
+        @Override
+        public void renewed(long leaseId, boolean recovered) {
+            renewed.add(leaseId);
+        }
+
+        @Override
+        public void unanswered(long leaseId, long lastRenewedNanos) {}
+
+        @Override
+        public void replaced(long leaseId) {}
+
+        @Override
+        public void unknown(long leaseId) {}
+    }
+}
