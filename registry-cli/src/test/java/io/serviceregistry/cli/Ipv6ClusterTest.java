@@ -8,39 +8,84 @@ import io.serviceregistry.cli.command.Surroundings;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.cluster.NodeProcesses;
+import io.serviceregistry.node.http.StandardEventSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes, client and commands need no other addresses than those of IPv6. */
+/** Nodes, client, commands and pages need no other addresses than those of IPv6. */
 class Ipv6ClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final LeasePolicy OUTLASTS_THE_TEST = LeasePolicy.ofTtl(Duration.ofHours(1));
+    private static final String WATCH_OF_A_PAGE = "/v1/watch?namespace=default&filter=all&read.consistency=local";
+    private static final Pattern HTTP_ADDRESS = Pattern.compile("\"http_address\": ?\"([^\"]+)\"");
+
+    private final HttpClient browser = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NORMAL)
+            .build();
 
     @TempDir
     Path directory = Path.of("");
 
     @Test
-    void aClusterServesClientsAndCommandsOnIpv6Alone() {
+    void aClusterServesClientsCommandsAndPagesOnIpv6Alone() throws Exception {
         assumeThat(hasIpv6()).as("this machine has a loopback address of IPv6").isTrue();
-        try (NodeProcesses nodes = NodeProcesses.onIpv6(3, directory);
+        try (NodeProcesses nodes = NodeProcesses.onIpv6(3, 2, directory);
                 RegistryClient client = RegistryClient.builder()
                         .addresses(nodes.addresses())
                         .callDeadline(PATIENCE) // the nodes listen before one of them leads
                         .build()) {
-            client.register(InstanceSpec.of("payments", "p1", "http://[::1]:8001"));
+            client.register(
+                    InstanceSpec.of("payments", "p1", "http://[::1]:8001").withLease(OUTLASTS_THE_TEST));
             for (String node : nodes.addresses()) { // the followers reach the leader
                 assertThat(registryctl(node, "discover", "payments", "--timeout=120s"))
                         .contains("p1", "http://[::1]:8001");
             }
             assertThat(registryctl(nodes.addresses().get(0), "members", "list")).contains(nodes.addresses());
+
+            String home = "http://" + nodes.httpAddresses().get(0);
+            assertThat(get(home + "/").uri()).hasToString(home + "/ui/");
+            assertThat(linksToMembers(home))
+                    .hasSize(2)
+                    .allSatisfy(link -> assertThat(get(link).body()).contains("app.js"));
+            try (StandardEventSource events = new StandardEventSource(home + WATCH_OF_A_PAGE)) {
+                assertThat(events.next("snapshot").data()).contains("http://[::1]:8001");
+                client.register(InstanceSpec.of("payments", "p2", "http://[::1]:8002"));
+                assertThat(events.next("changes").data()).contains("http://[::1]:8002");
+            }
         }
+    }
+
+    /** As a page makes them. */
+    private List<String> linksToMembers(String home) throws Exception {
+        return HTTP_ADDRESS
+                .matcher(get(home + "/v1/members").body())
+                .results()
+                .map(address -> "http://" + address.group(1) + "/ui/")
+                .toList();
+    }
+
+    private HttpResponse<String> get(String uri) throws Exception {
+        HttpResponse<String> answer = browser.send(
+                HttpRequest.newBuilder(URI.create(uri)).timeout(PATIENCE).build(), BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return answer;
     }
 
     private String registryctl(String node, String... command) {

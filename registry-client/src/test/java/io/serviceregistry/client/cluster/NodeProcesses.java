@@ -40,6 +40,7 @@ public final class NodeProcesses implements AutoCloseable {
     private final String host;
     private final String clientHost;
     private final List<Member> members = new ArrayList<>();
+    private final Map<String, Integer> httpPorts = new TreeMap<>(); // of those members that have one
     private final Map<String, Process> processes = new TreeMap<>();
 
     /** Starts a cluster of so many nodes, n1 and on, with everything below a directory. */
@@ -57,27 +58,31 @@ public final class NodeProcesses implements AutoCloseable {
      * listen there and pass on what comes.
      */
     NodeProcesses(int nodes, Path directory, String settings, String clientHost) {
-        this(nodes, directory, id -> settings, HOST, clientHost);
+        this(nodes, directory, id -> settings, HOST, clientHost, 0);
     }
 
     /** Starts a cluster whose nodes have settings of their own, which are asked for at each start. */
     NodeProcesses(int nodes, Path directory, UnaryOperator<String> settings) {
-        this(nodes, directory, settings, HOST, HOST);
+        this(nodes, directory, settings, HOST, HOST, 0);
     }
 
-    /** Starts a cluster that is at home at the loopback address of IPv6, and nowhere else. */
-    public static NodeProcesses onIpv6(int nodes, Path directory) {
-        return new NodeProcesses(nodes, directory, id -> "", IPV6_HOST, IPV6_HOST);
+    /** Starts a cluster that is at home at the loopback address of IPv6, and nowhere else; the first {@code withHttp} nodes speak HTTP too. */
+    public static NodeProcesses onIpv6(int nodes, int withHttp, Path directory) {
+        return new NodeProcesses(nodes, directory, id -> "", IPV6_HOST, IPV6_HOST, withHttp);
     }
 
-    private NodeProcesses(int nodes, Path directory, UnaryOperator<String> settings, String host, String clientHost) {
+    private NodeProcesses(
+            int nodes, Path directory, UnaryOperator<String> settings, String host, String clientHost, int withHttp) {
         this.host = host;
         this.directory = directory;
         this.settings = settings;
         this.clientHost = clientHost;
-        List<Integer> ports = FreePorts.find(3 * nodes);
+        List<Integer> ports = FreePorts.find(3 * nodes + withHttp);
         for (int i = 0; i < nodes; i++) {
             members.add(new Member("n" + (i + 1), ports.get(3 * i), ports.get(3 * i + 1), ports.get(3 * i + 2)));
+        }
+        for (int i = 0; i < withHttp; i++) {
+            httpPorts.put(members.get(i).id(), ports.get(3 * nodes + i));
         }
         ids().forEach(this::start);
         awaitFounding();
@@ -102,8 +107,13 @@ public final class NodeProcesses implements AutoCloseable {
                         any.id() + " has ended with " + process(any.id()).exitValue() + ": " + log(any.id()));
             }
         }
+        Integer httpPort = httpPorts.get(member.id());
+        return listensAt(member.grpcPort()) && (httpPort == null || listensAt(httpPort));
+    }
+
+    private boolean listensAt(int port) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(host, member.grpcPort()));
+            socket.connect(new InetSocketAddress(host, port));
             return true;
         } catch (IOException e) {
             return false;
@@ -118,6 +128,11 @@ public final class NodeProcesses implements AutoCloseable {
     /** Where nodes take calls, whatever they say to clients. */
     public List<String> addresses() {
         return members.stream().map(member -> host + ':' + member.grpcPort()).toList();
+    }
+
+    /** Where nodes speak HTTP. */
+    public List<String> httpAddresses() {
+        return httpPorts.values().stream().map(port -> host + ':' + port).toList();
     }
 
     /** The address of a node for clients. */
@@ -246,7 +261,8 @@ public final class NodeProcesses implements AutoCloseable {
     private String config(String id) {
         StringBuilder yaml = new StringBuilder("cluster:\n  id: client-test\n  members:\n");
         for (Member member : members) {
-            yaml.append("    - {id: %s, grpc: \"%s:%d\", peer: \"%s:%d\", raft: \"%s:%d\"}\n"
+            Integer httpPort = httpPorts.get(member.id());
+            yaml.append("    - {id: %s, grpc: \"%s:%d\", peer: \"%s:%d\", raft: \"%s:%d\"%s}\n"
                     .formatted(
                             member.id(),
                             clientHost,
@@ -254,7 +270,8 @@ public final class NodeProcesses implements AutoCloseable {
                             host,
                             member.peerPort(),
                             host,
-                            member.raftPort()));
+                            member.raftPort(),
+                            httpPort == null ? "" : ", http: \"%s:%d\"".formatted(host, httpPort)));
         }
         return yaml.append("node:\n  id: %s\n  data-dir: %s\n  bind-host: \"%s\"\n"
                         .formatted(id, directory.resolve(id), clientHost.equals(host) ? "" : host))
