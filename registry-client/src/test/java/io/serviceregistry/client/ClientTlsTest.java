@@ -11,11 +11,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
-import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.netty.pkitesting.X509Bundle;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.ServerTls;
@@ -33,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
@@ -126,13 +125,7 @@ class ClientTlsTest {
 
     @Test
     void aNewCertificateOfTheClientCountsWithoutARestart() throws Exception {
-        X509Bundle server = ca.node("c", "n1");
-        SslContext tls = GrpcSslContexts.configure(
-                        SslContextBuilder.forServer(server.getKeyPair().getPrivate(), server.getCertificatePath()),
-                        SslProvider.JDK)
-                .trustManager(ca.root().getCertificate())
-                .clientAuth(ClientAuth.REQUIRE)
-                .build();
+        SslContext tls = ServerTls.askingClients(ca.node("c", "n1"), ca.root(), ClientAuth.REQUIRE);
         AtomicInteger connections = new AtomicInteger();
         ServerTransportFilter counting = new ServerTransportFilter() {
             @Override
@@ -163,13 +156,7 @@ class ClientTlsTest {
 
     @Test
     void aCertificateWhoseIssuerTheNodeDoesNotKnowIsNotLeftOutSilently() throws Exception {
-        X509Bundle server = ca.node("c", "n1");
-        SslContext tls = GrpcSslContexts.configure(
-                        SslContextBuilder.forServer(server.getKeyPair().getPrivate(), server.getCertificatePath()),
-                        SslProvider.JDK)
-                .trustManager(ca.root().getCertificate())
-                .clientAuth(ClientAuth.OPTIONAL)
-                .build();
+        SslContext tls = ServerTls.askingClients(ca.node("c", "n1"), ca.root(), ClientAuth.OPTIONAL);
         ScriptedNode node = opened(new ScriptedNode("n1", settings -> settings.sslContext(tls)));
         Path own = ownFile("own.pem", new Authority().below());
 
@@ -190,12 +177,7 @@ class ClientTlsTest {
 
     @Test
     void watchesAndRegistrationsOutliveAgedConnections() throws Exception {
-        SslContext tls = ServerTls.of(ca.node("c", "n1"));
-        ScriptedNode node = opened(new ScriptedNode(
-                "n1",
-                server -> server.sslContext(tls)
-                        .maxConnectionAge(1, TimeUnit.SECONDS)
-                        .maxConnectionAgeGrace(100, TimeUnit.MILLISECONDS)));
+        ScriptedNode node = agingNode(server -> server.maxConnectionAgeGrace(100, TimeUnit.MILLISECONDS));
         RegistryClient client = client(node);
         Registration registration = client.keepRegistered(InstanceSpec.of("payments", "p1", "http://10.0.0.7:8080")
                 .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(1))));
@@ -212,12 +194,7 @@ class ClientTlsTest {
 
     @Test
     void renewalsLeaveAnAgedConnectionBeforeItIsCut() throws Exception {
-        SslContext tls = ServerTls.of(ca.node("c", "n1"));
-        ScriptedNode node = opened(new ScriptedNode(
-                "n1",
-                server -> server.sslContext(tls)
-                        .maxConnectionAge(1, TimeUnit.SECONDS)
-                        .maxConnectionAgeGrace(1, TimeUnit.HOURS)));
+        ScriptedNode node = agingNode(server -> server.maxConnectionAgeGrace(1, TimeUnit.HOURS));
 
         client(node)
                 .keepRegistered(InstanceSpec.of("payments", "p1", "http://10.0.0.7:8080")
@@ -228,14 +205,8 @@ class ClientTlsTest {
 
     @Test
     void renewalsStayOnAnAgedConnectionWhileTheNextIsRefused() throws Exception {
-        SslContext tls = ServerTls.of(ca.node("c", "n1"));
         FullAfterOneStream full = new FullAfterOneStream();
-        ScriptedNode node = opened(new ScriptedNode(
-                "n1",
-                server -> server.sslContext(tls)
-                        .intercept(full)
-                        .maxConnectionAge(1, TimeUnit.SECONDS)
-                        .maxConnectionAgeGrace(1, TimeUnit.HOURS)));
+        ScriptedNode node = agingNode(server -> server.intercept(full).maxConnectionAgeGrace(1, TimeUnit.HOURS));
         client(node)
                 .keepRegistered(InstanceSpec.of("payments", "p1", "http://10.0.0.7:8080")
                         .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(1))));
@@ -289,6 +260,13 @@ class ClientTlsTest {
     private ScriptedNode node(X509Bundle certificate) throws SSLException {
         SslContext tls = ServerTls.of(certificate);
         return opened(new ScriptedNode("n1", server -> server.sslContext(tls)));
+    }
+
+    /** Retires each connection after a second. */
+    private ScriptedNode agingNode(UnaryOperator<NettyServerBuilder> settings) throws Exception {
+        SslContext tls = ServerTls.of(ca.node("c", "n1"));
+        return opened(new ScriptedNode(
+                "n1", server -> settings.apply(server.sslContext(tls).maxConnectionAge(1, TimeUnit.SECONDS))));
     }
 
     private RegistryClient client(ScriptedNode... nodes) {

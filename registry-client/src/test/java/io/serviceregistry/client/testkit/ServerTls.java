@@ -1,6 +1,7 @@
 package io.serviceregistry.client.testkit;
 
 import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -13,9 +14,20 @@ public final class ServerTls {
 
     /** With this certificate. */
     public static SslContext of(X509Bundle node) throws SSLException {
-        return GrpcSslContexts.configure(
-                        SslContextBuilder.forServer(node.getKeyPair().getPrivate(), node.getCertificatePath()),
-                        SslProvider.JDK)
+        return showing(node).build();
+    }
+
+    /** With this certificate, and asking clients for one that {@code root} has issued. */
+    public static SslContext askingClients(X509Bundle node, X509Bundle root, ClientAuth asked) throws SSLException {
+        return showing(node)
+                .trustManager(root.getCertificate())
+                .clientAuth(asked)
                 .build();
+    }
+
+    private static SslContextBuilder showing(X509Bundle node) {
+        return GrpcSslContexts.configure(
+                SslContextBuilder.forServer(node.getKeyPair().getPrivate(), node.getCertificatePath()),
+                SslProvider.JDK);
     }
 }
