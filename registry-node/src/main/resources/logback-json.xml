@@ -3,6 +3,7 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
+    <filter class="io.serviceregistry.node.boot.NotReadyIsNoError"/>
     <encoder class="io.serviceregistry.node.boot.JsonLines">
       <withFormattedMessage>true</withFormattedMessage>
       <withMessage>false</withMessage>

@@ -3,6 +3,7 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
+    <filter class="io.serviceregistry.node.boot.NotReadyIsNoError"/>
     <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
       <charset>UTF-8</charset>
       <layout class="io.serviceregistry.node.boot.TextLines">

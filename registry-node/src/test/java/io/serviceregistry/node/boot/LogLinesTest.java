@@ -10,11 +10,14 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.spi.FilterReply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.function.Function;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,13 +44,31 @@ class LogLinesTest {
         assertThat(event.at("/throwable/cause/message").asText()).isEqualTo(SENT);
     }
 
-    private static String line(String format) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"text", "json"})
+    void entriesThatReachAMemberWhileItStopsAreNoError(String format) throws Exception {
+        Logger root = root(format);
+        Logger ratis = root.getLoggerContext().getLogger("org.apache.ratis.server.RaftServer$Division");
+        Function<Exception, FilterReply> fate = thrown -> root.getAppender("OUT")
+                .getFilterChainDecision(
+                        new LoggingEvent("", ratis, Level.ERROR, "Failed appendEntries*", thrown, null));
+
+        assertThat(fate.apply(new ServerNotReadyException("current state is CLOSING")))
+                .isEqualTo(FilterReply.DENY);
+        assertThat(fate.apply(new IOException("anything else"))).isEqualTo(FilterReply.NEUTRAL);
+    }
+
+    private static Logger root(String format) throws Exception {
         LoggerContext context = new LoggerContext();
         context.setMDCAdapter(new LogbackMDCAdapter());
         JoranConfigurator files = new JoranConfigurator();
         files.setContext(context);
         files.doConfigure(Objects.requireNonNull(LogSetup.class.getResource("/logback-" + format + ".xml")));
-        Logger root = context.getLogger("ROOT");
+        return context.getLogger("ROOT");
+    }
+
+    private static String line(String format) throws Exception {
+        Logger root = root(format);
         ILoggingEvent event = new LoggingEvent(
                 "", root, Level.WARN, "of {}", new IOException(SENT, new IOException(SENT)), new Object[] {SENT});
         return new String(
