@@ -1,14 +1,18 @@
 package io.serviceregistry.node.config;
 
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The text of every key, wherever it comes from, and the types it is read as. */
 final class ConfigValues {
+    private static final Pattern QUOTE_OR_DRIVE = Pattern.compile("[\"']|[A-Za-z]:[\\\\/]");
+
     private final Map<String, String> texts;
 
     ConfigValues(Map<String, String> texts) {
@@ -48,7 +52,12 @@ final class ConfigValues {
             throw new ConfigException(key, text, "the " + kind + " itself: no shell replaces ~ or a variable here");
         }
         try {
-            return Path.of(text);
+            Path path = Path.of(text);
+            // It would be taken for a name below the working directory. A node that has its data there goes on.
+            if (QUOTE_OR_DRIVE.matcher(text).lookingAt() && !path.isAbsolute() && !Files.exists(path)) {
+                throw new ConfigException(key, text, "the " + kind + " without quotes, and without a drive of Windows");
+            }
+            return path;
         } catch (InvalidPathException e) {
             // With umlauts, when the JVM runs in a locale without UTF-8; no property of Java changes that.
             throw new ConfigException(

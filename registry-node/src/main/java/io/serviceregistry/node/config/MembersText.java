@@ -74,7 +74,7 @@ final class MembersText {
 
     static List<Member> fromVariable(String text) {
         List<Member> members = new ArrayList<>();
-        for (String item : text.split(";", -1)) {
+        for (String item : text.strip().replaceFirst(";$", "").split(";", -1)) {
             int equals = item.indexOf('=');
             String[] addresses = item.substring(equals + 1).split(",", -1);
             if (equals < 0 || addresses.length < 3 || addresses.length > Port.values().length) {

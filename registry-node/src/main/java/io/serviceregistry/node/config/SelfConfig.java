@@ -15,6 +15,7 @@ public record SelfConfig(String id, Path dataDir, String bindHost, String zone) 
         if (dataDir.toString().isEmpty()) {
             throw new ConfigException("node.data-dir", "", "a directory");
         }
+        bindHost = bindHost.replaceFirst("^\\[(.*:.*)]$", "$1"); // IPv6, as it is written in addresses
         if (!bindHost.matches("[A-Za-z0-9._:%-]*")) {
             throw new ConfigException("node.bind-host", bindHost, "a host name or an address, or empty");
         }

@@ -384,6 +384,31 @@ class NodeConfigLoaderTest {
         }
     }
 
+    /** As files of variables hand them on, and as they are copied from Windows: the data would be below the working directory. */
+    @Test
+    void aDirectoryInQuotesOrOnADriveIsRefused() {
+        for (String directory : List.of("\"/data/n1\"", "'/data/n1'", "C:\\data\\n1", "d:/data")) {
+            assertThatThrownBy(() -> NodeConfigLoader.parse(LEAST, Map.of("REGISTRY_NODE_DATA_DIR", directory)))
+                    .hasMessageStartingWith("node.data-dir: ")
+                    .hasMessageContaining("without quotes, and without a drive");
+        }
+    }
+
+    @Test
+    void membersMayEndWithASemicolon() {
+        String members = "n1=a:1, a:2, a:3";
+        assertThat(NodeConfigLoader.parse(LEAST, Map.of("REGISTRY_CLUSTER_MEMBERS", members + ";\r")))
+                .isEqualTo(NodeConfigLoader.parse(LEAST, Map.of("REGISTRY_CLUSTER_MEMBERS", members)));
+        assertThatThrownBy(() -> NodeConfigLoader.parse(LEAST, Map.of("REGISTRY_CLUSTER_MEMBERS", ";")))
+                .hasMessageStartingWith("cluster.members");
+    }
+
+    @Test
+    void theHostToListenOnMayBeInBracketsAsInAddresses() {
+        assertThat(NodeConfigLoader.parse(LEAST, Map.of("REGISTRY_NODE_BIND_HOST", "[::1]")))
+                .isEqualTo(NodeConfigLoader.parse(LEAST, Map.of("REGISTRY_NODE_BIND_HOST", "::1")));
+    }
+
     /** Ratis, which keeps the log, would take it for two directories. */
     @Test
     void aDirectoryWithACommaIsRefused() {
