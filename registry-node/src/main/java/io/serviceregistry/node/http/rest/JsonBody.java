@@ -84,7 +84,7 @@ final class JsonBody {
         }
         boolean right = switch (field.getJavaType()) {
             case STRING -> json.isTextual();
-            case BOOLEAN -> json.isBoolean();
+            case BOOLEAN -> json.isBoolean() || json.isTextual(); // as JsonFormat of protobuf-java reads them
             default ->
                 json.isNumber() || json.isTextual(); // enumerations, and numbers, of which 64 bits are text in answers
         };

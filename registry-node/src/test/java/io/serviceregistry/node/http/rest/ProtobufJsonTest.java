@@ -33,6 +33,14 @@ class ProtobufJsonTest {
     }
 
     @Test
+    void aBooleanMayBeInQuotesAsANumberMay() throws Exception {
+        String body = """
+            {"instance": {"key": {"instance_id": "i-1"}, "lease": {"no_ttl": "True"}}}""";
+        JsonNode granted = rest.ok(rest.send("POST", PAYMENTS + "/instances", body));
+        assertThat(granted.get("ttl_millis").asText()).isEqualTo("0");
+    }
+
+    @Test
     void whatItsPrintersWriteIsRead() throws Exception {
         JsonFormat.Printer plain = JsonFormat.printer();
         JsonFormat.Printer everything = plain.alwaysPrintFieldsWithNoPresence();

@@ -81,7 +81,7 @@ class WrongRequestsTest {
                 REGISTER | {"instance": {"key": {"instance_id": "a"}, "status": "sideways"}} | instance.status | one of [starting, up, down
                 REGISTER | {"instance": {"key": {"instance_id": "a"}, "status": 99}} | instance.status | one of [starting, up, down
                 REGISTER | {"instance": {"key": {"instance_id": "a"}, "status": true}} | instance.status | one of [starting, up, down
-                REGISTER | {"instance": {"key": {"instance_id": "a"}, "lease": {"no_ttl": "true"}}} | instance.lease.no_ttl | true or false
+                REGISTER | {"instance": {"key": {"instance_id": "a"}, "lease": {"no_ttl": "yes"}}} | instance.lease.no_ttl | true or false
                 REGISTER | {"instance": {"key": {"instance_id": "a"}, "lease": {"no_ttl": true, "ttl_millis": 1000}}} | instance.lease.ttl_millis | at most one of
                 REGISTER | {"instance": {"key": {"instance_id": "a"}}, "if_absent": true, "previous_lease_id": 1} | previous_lease_id | at most one of
                 REGISTER?if_absent=true | {} | if_absent | no parameters
