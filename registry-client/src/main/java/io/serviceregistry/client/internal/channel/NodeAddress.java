@@ -27,7 +27,9 @@ public record NodeAddress(String host, int port) {
     public static NodeAddress of(String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
-            throw new IllegalArgumentException("address: " + text + " (expected: host:port)");
+            String hint =
+                    text.matches("[0-9a-fA-F]*:[0-9a-fA-F]*:.*") ? "; IPv6 goes in brackets, as in [::1]:7401" : "";
+            throw new IllegalArgumentException("address: " + text + " (expected: host:port)" + hint);
         }
         return new NodeAddress(form.group(1) == null ? form.group(2) : form.group(1), Integer.parseInt(form.group(3)));
     }

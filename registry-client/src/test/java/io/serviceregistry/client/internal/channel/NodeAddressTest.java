@@ -31,7 +31,15 @@ class NodeAddressTest {
     void whatIsNoneIsRefusedByName(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NodeAddress.of(text))
-                .withMessage("address: " + text + " (expected: host:port)");
+                .withMessageStartingWith("address: " + text + " (expected: host:port)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"::1:7401", "fd00::7", "2001:db8:0:0:0:0:0:7:7401"})
+    void ipv6WithoutBracketsIsToldOfThem(String text) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> NodeAddress.of(text))
+                .withMessageEndingWith("IPv6 goes in brackets, as in [::1]:7401");
     }
 
     @Test
