@@ -180,9 +180,12 @@ class RightsClusterTest {
                 root.ok("GET", "n1", "/v1/status", "").path("commit_index").asLong();
         String large = PAYMENTS.replace("payments", "large")
                 .replace("}", ", \"metadata\": {\"a\": \"" + "x".repeat(8_000) + "\"}}");
+        for (int i = 0; i < 400; i++) { // a file of the log, and the entries that are preserved
+            root.ok("POST", "n1", "/register", large);
+        }
         // A snapshot waits for the nodes to compare their states, so no number of writes is sure to be enough.
         soon(() -> {
-            for (int i = 0; i < 50; i++) {
+            for (int i = 0; i < 10; i++) {
                 root.ok("POST", "n1", "/register", large);
             }
             assertThat(List.of("n1", "n2")).allMatch(id -> firstIndexInTheLogOf(id) > missed);
