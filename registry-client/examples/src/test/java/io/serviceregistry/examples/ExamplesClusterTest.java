@@ -118,7 +118,7 @@ class ExamplesClusterTest {
                         .endsWith(Second.well("p2"), Second.well("p2"), Second.well("p2")));
         assertThat(orders.process().terminate()).isEqualTo(EXIT_OF_SIGTERM);
         assertThat(orders.failed())
-                .as("what was in flight is tried again elsewhere")
+                .as("what was in flight is tried again elsewhere: %s", orders.lines())
                 .isZero();
     }
 
@@ -136,7 +136,7 @@ class ExamplesClusterTest {
         awaitLine(second, "p2: the registry is back, lease \\d+");
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(orders.seconds()).last().isEqualTo(Second.well("p1, p2")));
-        assertThat(orders.failed()).isZero();
+        assertThat(orders.failed()).as("%s", orders.lines()).isZero();
     }
 
     @Test
@@ -145,7 +145,7 @@ class ExamplesClusterTest {
         assertThat(first.terminate()).isEqualTo(EXIT_OF_SIGTERM);
         orders.awaitSeconds(2, second -> second.chargedBy().equals("p2"));
         assertThat(orders.process().terminate()).isEqualTo(EXIT_OF_SIGTERM);
-        assertThat(orders.failed()).isZero();
+        assertThat(orders.failed()).as("%s", orders.lines()).isZero();
 
         assertThat(second.terminate()).isEqualTo(EXIT_OF_SIGTERM);
         assertThat(first.lines())

@@ -86,11 +86,13 @@ public final class OrderCommand implements Callable<Integer> {
         ServiceView payments = client.view(cached(ViewQuery.of("payment"))); // for the lines; the channel has its own
         Tally tally = new Tally();
         RegistryReport report = new RegistryReport(payments, Clock.systemUTC());
-        Pace pace = new Pace(rate, new Orders(channel, tally)::place, () -> say(tally.take() + " | " + report.line()));
+        Orders orders = new Orders(channel, attempts > 1, tally);
+        Pace pace = new Pace(rate, orders::place, () -> say(tally.take() + " | " + report.line()));
 
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             pace.stop();
-            PaymentCalls.finish(channel, Duration.ofSeconds(deadlineSeconds));
+            orders.finish(Duration.ofSeconds(deadlineSeconds + 1L));
+            channel.shutdownNow();
             client.close(); // deregisters, and ends the views
             say("stopped; since the last line: " + tally.take());
         }));

@@ -20,7 +20,13 @@ final class Pace {
         var unusedLines = timer.scheduleAtFixedRate(eachSecond, second, second, TimeUnit.NANOSECONDS);
     }
 
+    /** When this returns nothing is under way any more, and nothing begins. */
     void stop() {
-        timer.shutdownNow();
+        timer.shutdown();
+        try {
+            timer.awaitTermination(1, TimeUnit.MINUTES);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -1,12 +1,11 @@
 package io.serviceregistry.examples.order;
 
-import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.serviceregistry.examples.proto.v1.PaymentServiceGrpc;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * How the payment service is called: in gRPC's own terms, a service config.
@@ -24,6 +23,9 @@ final class PaymentCalls {
 
     /** As many as gRPC makes of one call, whatever it is told (A6, "maxAttempts"). */
     static final int MAX_ATTEMPTS = 5;
+
+    /** What a call hears of an instance that is gone. */
+    static final List<Status.Code> GONE = List.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
 
     private PaymentCalls() {}
 
@@ -54,18 +56,8 @@ final class PaymentCalls {
                             "backoffMultiplier",
                             2.0,
                             "retryableStatusCodes",
-                            List.of("UNAVAILABLE", "UNKNOWN")));
+                            GONE.stream().map(Status.Code::name).toList()));
         }
         return Map.of("loadBalancingConfig", List.of(Map.of("round_robin", Map.of())), "methodConfig", List.of(method));
-    }
-
-    /** Lets the calls in flight end, and closes the channel. */
-    static void finish(ManagedChannel channel, Duration deadline) {
-        try {
-            channel.shutdown().awaitTermination(deadline.toSeconds() + 1, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        channel.shutdownNow();
     }
 }
