@@ -1,6 +1,8 @@
 package io.serviceregistry.node.door;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
@@ -47,6 +49,7 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
         @Nullable
         MessageBounds messages;
 
+        final Pieces pieces = new Pieces();
         long headerBytes;
 
         /** Of a message or a body that is not whole. */
@@ -61,9 +64,12 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
         boolean ended;
         int looks;
 
-        /** Not the sum: gRPC stops between two messages, so what is unread has the unfinished one in it. */
+        /**
+         * The cost of the frames that the library keeps. Not by the sum: gRPC stops between two messages, so what is unread has the
+         * unfinished one in it.
+         */
         long kept() {
-            return Math.max(unfinished, unread);
+            return pieces.keepLast(Math.max(unfinished, unread));
         }
     }
 
@@ -126,17 +132,17 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
         if (!end && !data.isReadable()) {
             return padding; // gRPC would keep each until a byte follows, and neither a window nor the room counts them
         }
+        ByteBuf own = alone(data);
         Request request = byStream.get(stream);
         if (request == null) {
-            return super.onDataRead(ctx, stream, data, padding, end);
+            return super.onDataRead(ctx, stream, own, padding, end);
         }
-        if (!end) {
-            request.unfinished = request.messages == null
-                    ? request.unfinished + data.readableBytes()
-                    : request.messages.unfinishedAfter(data);
-            count(stream, request);
-        }
-        int consumed = super.onDataRead(ctx, stream, data, padding, end);
+        request.pieces.add(own.readableBytes());
+        request.unread += own.readableBytes(); // the library may tell of reading before it returns
+        request.unfinished = request.messages == null
+                ? request.unfinished + own.readableBytes()
+                : request.messages.unfinishedAfter(own);
+        int consumed = super.onDataRead(ctx, stream, own, padding, end);
         // Afterwards, so that what the library reads at once needs no room. It may have closed the stream.
         if (byStream.containsKey(stream)) {
             request.unread = unconsumed(http2.connection().stream(stream)) - consumed;
@@ -149,15 +155,23 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
         return consumed;
     }
 
+    /**
+     * A frame is a slice of the buffer into which it was read, and gRPC keeps the slice ({@code NettyServerStream.inboundDataReceived}).
+     * One byte between frames that nobody keeps would so hold kilobytes of direct memory. The copy is on the heap, and needs no release.
+     */
+    private static ByteBuf alone(ByteBuf frame) {
+        return Unpooled.wrappedBuffer(ByteBufUtil.getBytes(frame));
+    }
+
     /** An ordinary call has not begun to read yet, and is not refused for that: it counts if it is more than a stream takes anyway. */
     private void ended(int stream, Request request) throws Http2Exception {
-        if (request.unread <= STREAM_BYTES) {
+        request.unfinished = 0;
+        if (request.kept() <= STREAM_BYTES) {
             forget(stream);
             return;
         }
         seat.release(request.headerBytes);
         request.headerBytes = 0;
-        request.unfinished = 0;
         request.ended = true;
         count(stream, request);
     }

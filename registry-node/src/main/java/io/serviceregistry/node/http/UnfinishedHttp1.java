@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.serviceregistry.node.connection.Limit;
 import io.serviceregistry.node.connection.Seat;
 import io.serviceregistry.node.door.Entrance;
+import io.serviceregistry.node.door.Pieces;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +44,9 @@ final class UnfinishedHttp1 extends ChannelInboundHandlerAdapter {
         if (message instanceof LastHttpContent) {
             forget();
         } else if (message instanceof HttpContent part) {
-            bodyBytes += part.content().readableBytes();
-            if (!seat.hold(part.content().readableBytes())) {
+            int cost = Pieces.costOf(part.content().readableBytes());
+            bodyBytes += cost;
+            if (!seat.hold(cost)) {
                 var unused = ctx.close();
             }
         }

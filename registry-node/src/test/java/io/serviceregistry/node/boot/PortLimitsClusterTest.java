@@ -41,6 +41,8 @@ class PortLimitsClusterTest {
     private static final int CALLS = 20;
     private static final int RESETS = 30;
     private static final int UNFINISHED_BYTES = 2 << 20;
+    private static final int TOO_MANY_PIECES = 10_000;
+    private static final String ONE_BYTE_OF_STREAM_1 = "\0\0\1\0\0\0\0\0\1 ";
     private static final String KEEP_ALIVE =
             "/" + RegistrationServiceGrpc.getKeepAliveMethod().getFullMethodName();
     private static final String REFLECTION =
@@ -260,6 +262,41 @@ class PortLimitsClusterTest {
         assertThat(wire.nextReset()).isEqualTo(Wire.ENHANCE_YOUR_CALM);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"GRPC", "HTTP"})
+    void tinyFramesCountForWhatTheyCost(Port port) throws Exception {
+        Wire wire = node.dial(port).greet();
+        wire.send(Wire.DATA, 0, wire.begin(LimitedNode.path(port)), beginningOfAMessage());
+
+        wire.text(ONE_BYTE_OF_STREAM_1.repeat(TOO_MANY_PIECES));
+
+        assertThat(wire.nextReset()).isEqualTo(Wire.ENHANCE_YOUR_CALM);
+    }
+
+    @Test
+    void tinyFramesGiveTheirRoomBackWhenTheirMessageIsRead() throws Exception {
+        byte[] message = Wire.framed(renewal(500));
+        Wire wire = node.dial(Port.GRPC).greet();
+        int stream = wire.begin(KEEP_ALIVE);
+        for (int sent = 0; sent < TOO_MANY_PIECES; sent += message.length) {
+            for (byte each : message) {
+                wire.send(Wire.DATA, 0, stream, new byte[] {each});
+            }
+            wire.next(Wire.DATA);
+        }
+
+        fillRoom(node.dial(Port.GRPC).greet(), KEEP_ALIVE);
+    }
+
+    @Test
+    void tinyChunksOfHttp1CountForWhatTheyCost() {
+        long before = node.refusals(Port.HTTP, Limit.REQUEST_MEMORY);
+
+        assertThatThrownBy(() -> post("transfer-encoding: chunked\r\n\r\n" + "1\r\n \r\n".repeat(TOO_MANY_PIECES)))
+                .isInstanceOfAny(EOFException.class, SocketException.class);
+        assertThat(node.refusals(Port.HTTP, Limit.REQUEST_MEMORY)).isGreaterThan(before);
+    }
+
     @Test
     void unfinishedMessagesOfStreamsCountToo() throws Exception {
         assertRoomIsLimited(Port.GRPC, KEEP_ALIVE);
@@ -338,7 +375,7 @@ class PortLimitsClusterTest {
     /** But for less than a frame, so that it fails if an earlier test has left much there. */
     private static void fillRoom(Wire wire, String path) throws IOException {
         long before = node.refusals(Port.GRPC, Limit.REQUEST_MEMORY);
-        byte[] part = ByteBuffer.allocate(Wire.FRAME_BYTES).putInt(1, 1_000_000).array();
+        byte[] part = beginningOfAMessage();
         for (int streams = 0; streams < 4; streams++) {
             int stream = wire.begin(path);
             for (int sent = streams == 0 ? part.length : 0; sent < UNFINISHED_BYTES / 4; sent += part.length) {
@@ -348,6 +385,10 @@ class PortLimitsClusterTest {
         }
         node.call(Port.GRPC, new byte[0], "identity");
         assertThat(node.refusals(Port.GRPC, Limit.REQUEST_MEMORY)).isEqualTo(before);
+    }
+
+    private static byte[] beginningOfAMessage() {
+        return ByteBuffer.allocate(Wire.FRAME_BYTES).putInt(1, 1_000_000).array();
     }
 
     private static MessageLite renewal(int leases) {

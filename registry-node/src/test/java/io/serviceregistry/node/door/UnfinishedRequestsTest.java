@@ -8,8 +8,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
-import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.util.AttributeKey;
 import io.serviceregistry.node.connection.PortLimits;
 import io.serviceregistry.node.connection.Rooms;
@@ -17,37 +17,60 @@ import io.serviceregistry.node.testkit.ManualClock;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class UnfinishedRequestsTest {
-    @Test
-    void anEmptyFrameReachesTheLibraryOnlyIfItEndsItsRequest() throws Exception {
-        List<Boolean> ends = new ArrayList<>();
-        Http2ConnectionHandler http2 = new Http2ConnectionHandlerBuilder()
-                .frameListener(new Http2FrameAdapter() {
-                    @Override
-                    public int onDataRead(
-                            ChannelHandlerContext ctx, int stream, ByteBuf data, int padding, boolean end) {
-                        ends.add(end);
-                        return padding;
-                    }
-                })
-                .build();
-        EmbeddedChannel connection = new EmbeddedChannel(http2);
+    private final List<Boolean> ends = new ArrayList<>();
+    private final List<ByteBuf> kept = new ArrayList<>();
+    private final Http2ConnectionHandler http2 = new Http2ConnectionHandlerBuilder()
+            .frameListener(new Http2FrameAdapter() {
+                @Override
+                public int onDataRead(ChannelHandlerContext ctx, int stream, ByteBuf data, int padding, boolean end) {
+                    ends.add(end);
+                    kept.add(data.retain()); // as gRPC does
+                    return padding;
+                }
+            })
+            .build();
+    private final EmbeddedChannel connection = new EmbeddedChannel(http2);
+
+    @BeforeEach
+    void limit() {
         Rooms rooms = Rooms.of(PortLimits.OF_NODES, PortLimits.OF_NODES, new ManualClock());
         connection
                 .attr(AttributeKey.valueOf(Entrance.class, "SEAT"))
                 .set(rooms.clients().enter(InetAddress.getLoopbackAddress()).orElseThrow());
         UnfinishedRequests.limit(connection, http2, path -> true);
-        Http2FrameListener frames = http2.decoder().frameListener();
-        ChannelHandlerContext ctx = connection.pipeline().context(http2);
+    }
 
-        assertThat(frames.onDataRead(ctx, 1, Unpooled.EMPTY_BUFFER, 7, false))
+    @AfterEach
+    void close() {
+        connection.finishAndReleaseAll();
+    }
+
+    @Test
+    void anEmptyFrameReachesTheLibraryOnlyIfItEndsItsRequest() throws Exception {
+        assertThat(read(Unpooled.EMPTY_BUFFER, 7, false))
                 .as("its padding goes back to the window")
                 .isEqualTo(7);
-        frames.onDataRead(ctx, 1, Unpooled.EMPTY_BUFFER, 0, true);
+        read(Unpooled.EMPTY_BUFFER, 0, true);
 
         assertThat(ends).containsExactly(true);
-        connection.finishAndReleaseAll();
+    }
+
+    @Test
+    void aFrameThatTheLibraryKeepsDoesNotKeepTheBufferInWhichItCame() throws Exception {
+        ByteBuf buffer = Unpooled.buffer(4 << 10).writeZero(4 << 10).setByte(9, 42);
+
+        read(buffer.slice(9, 1), 0, false);
+
+        assertThat(buffer.release()).as("the buffer is free").isTrue();
+        assertThat(kept).containsExactly(Unpooled.wrappedBuffer(new byte[] {42}));
+    }
+
+    private int read(ByteBuf data, int padding, boolean end) throws Http2Exception {
+        return http2.decoder().frameListener().onDataRead(connection.pipeline().context(http2), 1, data, padding, end);
     }
 }
