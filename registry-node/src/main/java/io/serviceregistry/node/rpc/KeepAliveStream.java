@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * not read either. What keeps a request from being renewed is said in its answer, and the stream goes on; a request that
  * breaks the rules ends the stream, after the answers before it, and so does the node when it stops.
  *
+ * <p>An answer is sent when it is done, also to a caller who does not read. As bytes it counts in the room for answers
+ * ({@link StreamedAnswers}); as objects here it would take several times as much, and count nowhere.
+ *
  * <p>Requests arrive on the call's thread, outcomes on others; the lock keeps the order of the answers.
  */
 final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
@@ -72,6 +75,8 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
 
     @Override
     public void onNext(KeepAliveRequest request) {
+        // The request itself is not kept: with fields that nobody knows it may take many megabytes.
+        long correlationId = request.getCorrelationId();
         long[] leaseIds = RequestMapper.leaseIds(request.getLeaseIdsList());
         CompletableFuture<Renewed> renewed;
         synchronized (this) {
@@ -88,7 +93,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
             }
             if (renewed != null) {
                 CompletableFuture<KeepAliveResponse> response =
-                        renewed.handle((outcome, failure) -> response(request, leaseIds, outcome, failure));
+                        renewed.handle((outcome, failure) -> response(correlationId, leaseIds, outcome, failure));
                 unanswered.add(response);
                 var unused = response.thenRun(this::answerWhatIsDone);
             }
@@ -127,14 +132,15 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
 
     private synchronized void answerWhatIsDone() {
         for (CompletableFuture<KeepAliveResponse> first = unanswered.peek();
-                !closed && first != null && first.isDone() && caller.isReady();
+                !closed && first != null && first.isDone();
                 first = unanswered.peek()) {
             unanswered.remove();
             caller.onNext(first.join());
-            if (++answered == ASKED_FOR_AT_ONCE) {
-                answered = 0;
-                caller.request(ASKED_FOR_AT_ONCE);
-            }
+            answered++;
+        }
+        if (!closed && answered >= ASKED_FOR_AT_ONCE && caller.isReady()) {
+            caller.request(answered);
+            answered = 0;
         }
         if (closed || !unanswered.isEmpty()) {
             return;
@@ -157,9 +163,8 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     }
 
     private KeepAliveResponse response(
-            KeepAliveRequest request, long[] leaseIds, @Nullable Renewed renewed, @Nullable Throwable failure) {
-        KeepAliveResponse.Builder response =
-                KeepAliveResponse.newBuilder().setCorrelationId(request.getCorrelationId());
+            long correlationId, long[] leaseIds, @Nullable Renewed renewed, @Nullable Throwable failure) {
+        KeepAliveResponse.Builder response = KeepAliveResponse.newBuilder().setCorrelationId(correlationId);
         if (renewed == null) {
             Throwable thrown = failure == null ? new IllegalStateException("neither renewed nor failed") : failure;
             if (Failures.cause(thrown) instanceof RuntimeException cause && isOfItsCredentials(cause)) {

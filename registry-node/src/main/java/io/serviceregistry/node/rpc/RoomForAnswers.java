@@ -7,6 +7,7 @@ import io.grpc.Context.CancellableContext;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCall.Listener;
 import io.grpc.ServerCallHandler;
@@ -20,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the answers of single calls their places in the room, from when they are sent until their calls have ended: gRPC copies a whole
- * answer into buffers, and keeps it there until its caller takes it. To be added to a server as both, interceptor and tracer.
+ * answer into buffers, and keeps it there until its caller takes it. Streams in which the caller goes on asking are
+ * {@link StreamedAnswers}. To be added to a server as both, interceptor and tracer.
  */
 final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerInterceptor {
     /** What a call is ended by: the server resets the stream of one whose context has run out of time, and of no other. */
-    private static final Context.Key<CancellableContext> CALL = Context.key("call");
+    static final Context.Key<CancellableContext> CALL = Context.key("call");
 
     private final AnswerRoom room;
 
@@ -45,6 +47,11 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
 
     @Override
     public <Q, R> Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        if (call.getMethodDescriptor().getType() == MethodType.BIDI_STREAMING) {
+            CancellableContext context = CALL.get();
+            StreamedAnswers<Q, R> stream = new StreamedAnswers<>(call, room, () -> cut(context));
+            return stream.around(next.startCall(stream, headers));
+        }
         if (!call.getMethodDescriptor().getType().serverSendsOneMessage()) {
             return next.startCall(call, headers);
         }
@@ -65,6 +72,10 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
         };
     }
 
+    private static void cut(CancellableContext call) {
+        call.cancel(new TimeoutException("the answer was not taken"));
+    }
+
     private final class Answering<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final CancellableContext context;
         private @Nullable Place place;
@@ -80,7 +91,7 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
         public void sendMessage(R message) {
             int bytes = bytes(message);
             if (bytes > AnswerRoom.SMALL_BYTES) {
-                hold(room.take(bytes, () -> context.cancel(new TimeoutException("the answer was not taken"))));
+                hold(room.take(bytes, () -> cut(context)));
             }
             super.sendMessage(message);
         }

@@ -157,12 +157,11 @@ class KeepAliveStreamTest {
             ask(i, 11);
             renewed(i);
         }
-        assertThat(caller.responses).isEmpty();
+        assertThat(caller.responses).as("they wait as bytes, which count").hasSize(KeepAliveStream.ASKED_FOR_AT_ONCE);
         assertThat(caller.requested).isEqualTo(KeepAliveStream.MAX_OUTSTANDING);
 
         caller.ready = true;
         caller.onReady.run();
-        assertThat(caller.responses).hasSize(KeepAliveStream.ASKED_FOR_AT_ONCE);
         assertThat(caller.requested).isEqualTo(KeepAliveStream.MAX_OUTSTANDING + KeepAliveStream.ASKED_FOR_AT_ONCE);
     }
 

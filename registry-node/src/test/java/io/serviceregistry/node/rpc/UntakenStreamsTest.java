@@ -1,0 +1,117 @@
+package io.serviceregistry.node.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.reflection.v1.ServerReflectionResponse;
+import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.proto.v1.KeepAliveRequest;
+import io.serviceregistry.proto.v1.KeepAliveResponse;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import java.time.Duration;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Callers who go on asking in a stream, and take no answers. */
+@SuppressWarnings("NullAway.Init") // set before each test
+class UntakenStreamsTest {
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    /** Of leases that nobody knows, so its answer names each. */
+    private static final KeepAliveRequest UNKNOWN = KeepAliveRequest.newBuilder()
+            .addAllLeaseIds(
+                    LongStream.range(0, 10_000).mapToObj(i -> (1L << 40) + i).toList())
+            .build();
+
+    private TestedDoor door;
+    private ManagedChannel channel;
+
+    @BeforeEach
+    void open() throws Exception {
+        door = TestedDoor.open();
+        channel = NettyChannelBuilder.forAddress(
+                        TestedDoor.loopback("", door.server.port()).address())
+                .usePlaintext()
+                .flowControlWindow(1 << 16) // else a caller takes a mebibyte before he is asked
+                .build();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        channel.shutdownNow();
+        door.close();
+    }
+
+    @Test
+    void aStreamWhoseAnswersFindNoRoomIsCut() throws Exception {
+        AnswerRoom.Place others = door.answers.take(TestedDoor.ANSWER_BYTES, () -> {});
+
+        assertThat(renewals().say(UNKNOWN, 1).awaitEnd()).isEqualTo(Status.Code.CANCELLED);
+
+        others.leave();
+        awaitFreeRoom();
+    }
+
+    @Test
+    void answersThatAreTakenLateAreAllThereAndGiveTheirRoomBack() throws Exception {
+        Talk<KeepAliveRequest, KeepAliveResponse> slow = renewals().say(UNKNOWN, 8);
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(door.answers.taken()).isGreaterThan(6L * UNKNOWN.getSerializedSize()));
+
+        for (int i = 0; i < 8; i++) {
+            assertThat(slow.take().getExceptionsCount()).isEqualTo(10_000);
+        }
+        awaitFreeRoom();
+    }
+
+    @Test
+    void reflectionWhichRepeatsItsQuestionIsCutAfterItsTime() throws Exception {
+        Talk<ServerReflectionRequest, ServerReflectionResponse> deaf =
+                new Talk<>(channel, ServerReflectionGrpc.getServerReflectionInfoMethod(), CallOptions.DEFAULT);
+        deaf.say(
+                ServerReflectionRequest.newBuilder()
+                        .setListServices("?".repeat(500_000))
+                        .build(),
+                1);
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(door.answers.taken()).isGreaterThan(500_000));
+
+        door.clock.advance(Duration.ofMinutes(1));
+        door.answers.tick();
+
+        assertThat(deaf.awaitEnd()).isEqualTo(Status.Code.CANCELLED);
+        awaitFreeRoom();
+    }
+
+    @Test
+    void smallAnswersThatAreTakenNeedNoRoomHoweverManyTheyAre() throws Exception {
+        door.answers.take(TestedDoor.ANSWER_BYTES, () -> {});
+        KeepAliveRequest few = KeepAliveRequest.newBuilder()
+                .addAllLeaseIds(UNKNOWN.getLeaseIdsList().subList(0, 50))
+                .build();
+        Talk<KeepAliveRequest, KeepAliveResponse> good = renewals();
+
+        for (int taken = 0; taken < 2 * AnswerRoom.SMALL_BYTES; ) {
+            taken += good.say(few, 1).take().getSerializedSize();
+        }
+
+        assertThat(door.answers.taken()).isEqualTo(TestedDoor.ANSWER_BYTES);
+    }
+
+    private Talk<KeepAliveRequest, KeepAliveResponse> renewals() {
+        return new Talk<>(channel, RegistrationServiceGrpc.getKeepAliveMethod(), CallOptions.DEFAULT);
+    }
+
+    private void awaitFreeRoom() {
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(door.answers.taken()).isZero());
+    }
+}
