@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * message and its end, and that costs more than their work. A lookup with a JWT does not, as a signature takes a millisecond;
  * nor does a compressed one, as a kilobyte of it may be a megabyte to inflate and parse.
  *
- * @param renewals for renewals alone: they must not wait behind a burst of registrations, or behind large answers
+ * @param renewals for renewals alone: they must not wait behind a burst of registrations, or behind large answers. Compressed ones go to
+ *     the pool: they are inflated and parsed before any right or budget is looked at, and a stream keeps its thread while it has messages
  * @param pool for all other calls
  */
 public record CallThreads(Executor renewals, Executor pool) implements ServerCallExecutorSupplier {
@@ -36,7 +37,7 @@ public record CallThreads(Executor renewals, Executor pool) implements ServerCal
     @Nullable
     Executor of(String method, Metadata headers) {
         if (RENEWALS.contains(method)) {
-            return renewals;
+            return mayBeCompressed(headers) ? pool : renewals;
         }
         return LOOKUP.equals(method) && !mayBeSigned(headers) && !mayBeCompressed(headers) ? null : pool;
     }

@@ -44,6 +44,16 @@ class CallThreadsTest {
                 .isSameAs(threads.renewals());
     }
 
+    @Test
+    void norBehindRenewalsThatAreInflated() {
+        assertThat(threads.of("registry.v1.RegistrationService/Renew", encoded("gzip")))
+                .isSameAs(threads.pool());
+        assertThat(threads.of("registry.v1.RegistrationService/KeepAlive", encoded("gzip")))
+                .isSameAs(threads.pool());
+        assertThat(threads.of("registry.v1.RegistrationService/KeepAlive", encoded("identity")))
+                .isSameAs(threads.renewals());
+    }
+
     private static Metadata showing(String... authorization) {
         return headers(Callers.AUTHORIZATION, authorization);
     }
