@@ -7,17 +7,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** One connection in its {@link ConnectionRoom}. Confined to the thread of the connection, but for {@link #findRefusal}. */
+/**
+ * One connection in its {@link ConnectionRoom}. Confined to the thread of the connection, but for {@link #findRefusal}, {@link #hold} and
+ * {@link #release}.
+ */
 public final class Seat {
     private final ConnectionRoom room;
     private final InetAddress address;
     private final CompletableFuture<Boolean> dismissed = new CompletableFuture<>();
+    private final AtomicLong heldBytes = new AtomicLong();
     private volatile @Nullable String refusal;
     private @Nullable Future<?> late;
     private boolean greeted;
-    private long heldBytes;
 
     Seat(ConnectionRoom room, InetAddress address) {
         this.room = room;
@@ -56,8 +60,7 @@ public final class Seat {
 
     /** A part of a request has come; false when that request is to be ended. The bytes count until they are released, either way. */
     public boolean hold(long bytes) {
-        heldBytes += bytes;
-        boolean fits = room.hold(bytes, heldBytes);
+        boolean fits = room.hold(bytes, heldBytes.addAndGet(bytes));
         if (!fits) {
             met(Limit.REQUEST_MEMORY, "unfinished requests take more than " + limits().unfinishedBytes() + " bytes");
         }
@@ -66,8 +69,7 @@ public final class Seat {
 
     public void release(long bytes) {
         if (bytes > 0) {
-            heldBytes -= bytes;
-            room.hold(-bytes, heldBytes);
+            room.hold(-bytes, heldBytes.addAndGet(-bytes));
         }
     }
 

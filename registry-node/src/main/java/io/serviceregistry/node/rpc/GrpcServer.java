@@ -60,10 +60,13 @@ public final class GrpcServer implements Door {
             services.add(service.bindService().getServiceDescriptor().getName());
         }
         RoomForAnswers room = new RoomForAnswers(answers);
+        RoomForMessages messages = new RoomForMessages();
         EndingStreams streams = new EndingStreams(admission);
         this.server = builder.addStreamTracerFactory(room)
+                .addStreamTracerFactory(messages)
                 .intercept(room)
                 .intercept(new Callers())
+                .intercept(messages)
                 .addService(ServerInterceptors.intercept(health.getHealthService(), streams))
                 .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), streams))
                 .addService(ServerInterceptors.intercept(formerReflection(), streams))
