@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * until they are taken.
  */
 public final class AnswerRoom {
-    /** Up to here an answer needs no place: calls are bounded for each connection, and cost about as much by themselves. */
+    /** Up to here an answer needs no place while it fits into the {@link AnswerAllowance} of its connection. */
     public static final int SMALL_BYTES = 64 << 10;
 
     /** Enough for 100 MB over a slow line. */

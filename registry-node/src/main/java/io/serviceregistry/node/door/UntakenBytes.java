@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Whatever ends, ends behind the bytes before it: the reset of a call, and the connection itself, to which HTTP/2 says goodbye. A reader
  * who has frozen takes none of them, and TCP asks him for ever. He would keep his answers and his connection for as long as he is there.
  *
- * <p>Whether bytes are taken is told by an empty write, which is done when all before it is. {@link #reset} is thread-safe.
+ * <p>Whether bytes are taken is told by an empty write, which is done when all before it is. {@link #reset} and {@link #behind} are
+ * thread-safe.
  */
 public final class UntakenBytes extends ChannelInboundHandlerAdapter {
     /** As long as a watch may take nothing. */
@@ -54,6 +55,11 @@ public final class UntakenBytes extends ChannelInboundHandlerAdapter {
      */
     public ChannelFuture reset() {
         return taken(Objects.requireNonNull(network, "a connection"), TO_RESET);
+    }
+
+    /** Done when all that is written by now has left, or the connection is closed. Unlike {@link #reset}, it hurries nobody. */
+    public ChannelFuture behind() {
+        return Objects.requireNonNull(network, "a connection").writeAndFlush(Unpooled.EMPTY_BUFFER);
     }
 
     private static ChannelFuture taken(ChannelHandlerContext to, Duration patience) {

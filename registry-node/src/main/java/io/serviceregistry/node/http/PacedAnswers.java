@@ -10,9 +10,11 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.channel.Channel;
+import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
+import io.serviceregistry.node.door.AnswerAllowance;
+import io.serviceregistry.node.door.AnswerAllowance.Claim;
 import io.serviceregistry.node.door.AnswerRoom;
-import io.serviceregistry.node.door.AnswerRoom.Place;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.TooManyAnswersException;
 import io.serviceregistry.node.door.UntakenBytes;
@@ -20,15 +22,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gives the answers of every path their places in the room, from when they are made until their requests have ended.
+ * Gives the answers of every path their places in the room or in the allowance of their connection, from when they are made until their
+ * requests have ended.
  *
- * <p>They are sent in parts, the next when the one before has gone out. The library takes a response for done once it has handed on the
- * last part, and cannot end it any more: as a whole, an answer that nobody takes would stay for as long as its connection.
+ * <p>Those with places are sent in parts, the next when the one before has gone out. The library takes a response for done once it has
+ * handed on the last part, and cannot end it any more: as a whole, an answer that nobody takes would stay for as long as its connection.
  */
 public final class PacedAnswers implements HttpRoutes {
     static final int PART_BYTES = 64 << 10;
 
     private static final AttributeKey<Boolean> STREAM = AttributeKey.valueOf(PacedAnswers.class, "STREAM");
+    private static final AttributeKey<AnswerAllowance> ALLOWANCE =
+            AttributeKey.valueOf(PacedAnswers.class, "ALLOWANCE");
 
     private final AnswerRoom room;
 
@@ -62,23 +67,38 @@ public final class PacedAnswers implements HttpRoutes {
 
     private HttpResponse paced(ServiceRequestContext ctx, AggregatedHttpResponse whole) {
         HttpData content = whole.content();
-        if (content.length() <= AnswerRoom.SMALL_BYTES) {
+        if (content.length() <= AnswerAllowance.TINY_BYTES) {
             return whole.toHttpResponse();
         }
-        Place place;
+        Claim claim;
         try {
-            place = room.take(content.length(), () -> cut(ctx));
+            claim = allowanceOf(ctx).claim(content.length(), room, () -> cut(ctx));
         } catch (TooManyAnswersException e) {
+            // Of a write too: it may be done, and must not be called "not applied".
             return Problems.response(e, Kind.READ).toHttpResponse();
         }
-        var unused = ctx.log().whenComplete().thenRun(place::leave);
+        var unused = ctx.log().whenComplete().thenRun(claim::leave);
+        if (!claim.isInRoom()) {
+            return whole.toHttpResponse();
+        }
         ctx.clearRequestTimeout(); // it has its time by its place
         return HttpResponse.of(parts(whole).toArray(HttpObject[]::new));
     }
 
+    private static AnswerAllowance allowanceOf(ServiceRequestContext ctx) {
+        Attribute<AnswerAllowance> allowance = connectionOf(ctx).attr(ALLOWANCE);
+        if (allowance.get() == null) {
+            allowance.setIfAbsent(new AnswerAllowance());
+        }
+        return allowance.get();
+    }
+
+    private static Channel connectionOf(ServiceRequestContext ctx) {
+        return ctx.log().ensureAvailable(RequestLogProperty.SESSION).channel();
+    }
+
     private static void cut(ServiceRequestContext ctx) {
-        Channel connection =
-                ctx.log().ensureAvailable(RequestLogProperty.SESSION).channel();
+        Channel connection = connectionOf(ctx);
         ctx.timeoutNow();
         UntakenBytes untaken = connection.pipeline().get(UntakenBytes.class);
         if (untaken != null) { // else it has just been closed

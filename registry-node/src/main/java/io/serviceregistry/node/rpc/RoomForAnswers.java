@@ -13,16 +13,20 @@ import io.grpc.ServerCall.Listener;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
+import io.serviceregistry.node.door.AnswerAllowance;
+import io.serviceregistry.node.door.AnswerAllowance.Claim;
 import io.serviceregistry.node.door.AnswerRoom;
-import io.serviceregistry.node.door.AnswerRoom.Place;
+import io.serviceregistry.node.door.UntakenBytes;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the answers of single calls their places in the room, from when they are sent until their calls have ended: gRPC copies a whole
- * answer into buffers, and keeps it there until its caller takes it. Streams in which the caller goes on asking are
- * {@link StreamedAnswers}. To be added to a server as both, interceptor and tracer.
+ * Gives the answers of single calls their places in the room or in the allowance of their connection, from when they are sent until their
+ * calls have ended: gRPC copies a whole answer into buffers, and keeps it there until its caller takes it. Streams in which the caller goes
+ * on asking are {@link StreamedAnswers}. To be added to a server as both, interceptor and tracer.
  */
 final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerInterceptor {
     /** What a call is ended by: the server resets the stream of one whose context has run out of time, and of no other. */
@@ -59,17 +63,33 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
         return new SimpleForwardingServerCallListener<>(next.startCall(answering, headers)) {
             @Override
             public void onComplete() {
-                answering.ended(Place::leave);
+                answering.ended(Claim::leave);
                 super.onComplete();
             }
 
             /** However it was ended: the answer is there until that has left, too. */
             @Override
             public void onCancel() {
-                answering.ended(answering::leaveWithReset);
+                answering.ended(held -> leaveWithReset(call, List.of(held)));
                 super.onCancel();
             }
         };
+    }
+
+    /** Counts an answer of this call; throws as {@link AnswerAllowance#claim} does. */
+    static Claim claim(ServerCall<?, ?> call, int bytes, AnswerRoom room, Runnable cut) {
+        return Objects.requireNonNull(call.getAttributes().get(ClientConnections.ALLOWANCE))
+                .claim(bytes, room, cut);
+    }
+
+    /**
+     * The answers of a cancelled call are there until its reset has left. Only a place is a reason to hurry: for its own allowance a client
+     * on a slow line does not lose his connection.
+     */
+    static void leaveWithReset(ServerCall<?, ?> call, List<Claim> held) {
+        UntakenBytes untaken = Objects.requireNonNull(call.getAttributes().get(ClientConnections.UNTAKEN));
+        (held.stream().anyMatch(Claim::isInRoom) ? untaken.reset() : untaken.behind())
+                .addListener(done -> held.forEach(Claim::leave));
     }
 
     private static void cut(CancellableContext call) {
@@ -78,7 +98,7 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
 
     private final class Answering<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final CancellableContext context;
-        private @Nullable Place place;
+        private @Nullable Claim claim;
         private boolean ended;
 
         Answering(ServerCall<Q, R> call, CancellableContext context) {
@@ -90,35 +110,31 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
         @Override
         public void sendMessage(R message) {
             int bytes = bytes(message);
-            if (bytes > AnswerRoom.SMALL_BYTES) {
-                hold(room.take(bytes, () -> cut(context)));
+            if (bytes > AnswerAllowance.TINY_BYTES) {
+                hold(claim(this, bytes, room, () -> cut(context)));
             }
             super.sendMessage(message);
         }
 
-        private void hold(Place taken) {
+        private void hold(Claim taken) {
             synchronized (this) {
                 if (!ended) {
-                    place = taken;
+                    claim = taken;
                     return;
                 }
             }
-            taken.leave(); // the caller has gone in this moment
+            leaveWithReset(this, List.of(taken)); // the call is cancelled, and the answer waits behind its reset
         }
 
-        void ended(Consumer<Place> leave) {
-            Place held;
+        void ended(Consumer<Claim> leave) {
+            Claim held;
             synchronized (this) {
                 ended = true;
-                held = place;
+                held = claim;
             }
             if (held != null) {
                 leave.accept(held);
             }
-        }
-
-        void leaveWithReset(Place held) {
-            getAttributes().get(ClientConnections.UNTAKEN).reset().addListener(done -> held.leave());
         }
 
         private int bytes(R message) {

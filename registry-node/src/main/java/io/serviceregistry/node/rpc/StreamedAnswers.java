@@ -4,17 +4,21 @@ import com.google.protobuf.MessageLite;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.ServerCall;
+import io.serviceregistry.node.door.AnswerAllowance;
+import io.serviceregistry.node.door.AnswerAllowance.Claim;
 import io.serviceregistry.node.door.AnswerRoom;
-import io.serviceregistry.node.door.AnswerRoom.Place;
 import io.serviceregistry.node.door.TooManyAnswersException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * A stream in which the caller asks again and again: renewals, and reflection. He chooses the size of the answers, and can leave them
- * untaken on each of his streams. So what was sent since the stream was last ready has places in the room, once it is more than a small
- * answer; a stream that finds none is cut. Thread-safe.
+ * untaken on each of his streams. So each answer counts like that of a single call, in the allowance of the connection or in the room,
+ * until the stream is ready again; a stream whose answer fits into neither is cut. A tiny answer to a ready stream does not count, so a
+ * stream has at most {@link #READY_BYTES} and one tiny answer that count nowhere.
+ *
+ * <p>Thread-safe. Its lock comes after that of the service and before that of the room. The room cuts other calls while this lock is held;
+ * a cut only hands a reset to the thread of a connection, and takes the lock of no stream.
  */
 final class StreamedAnswers<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /**
@@ -25,9 +29,7 @@ final class StreamedAnswers<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private final AnswerRoom room;
     private final Runnable cut;
-    private final List<Place> places = new ArrayList<>();
-    private long untaken;
-    private long placed;
+    private final List<Claim> claims = new ArrayList<>();
     private boolean over;
 
     StreamedAnswers(ServerCall<Q, R> call, AnswerRoom room, Runnable cut) {
@@ -48,18 +50,16 @@ final class StreamedAnswers<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
             @Override
             public void onComplete() {
-                end().forEach(Place::leave);
+                end().forEach(Claim::leave);
                 super.onComplete();
             }
 
             /** The answers are there until the reset has left. */
             @Override
             public void onCancel() {
-                List<Place> held = end();
+                List<Claim> held = end();
                 if (!held.isEmpty()) {
-                    Objects.requireNonNull(getAttributes().get(ClientConnections.UNTAKEN))
-                            .reset()
-                            .addListener(done -> held.forEach(Place::leave));
+                    RoomForAnswers.leaveWithReset(StreamedAnswers.this, held);
                 }
                 super.onCancel();
             }
@@ -72,11 +72,10 @@ final class StreamedAnswers<Q, R> extends SimpleForwardingServerCall<Q, R> {
             return;
         }
         leaveIfTaken();
-        untaken += ((MessageLite) message).getSerializedSize();
-        if (untaken > AnswerRoom.SMALL_BYTES) {
+        int bytes = ((MessageLite) message).getSerializedSize();
+        if (bytes > AnswerAllowance.TINY_BYTES || !isReady()) {
             try {
-                places.add(room.take(untaken - placed, cut));
-                placed = untaken;
+                claims.add(RoomForAnswers.claim(this, bytes, room, cut));
             } catch (TooManyAnswersException e) {
                 over = true; // an error would wait behind the answers before it
                 cut.run();
@@ -84,19 +83,18 @@ final class StreamedAnswers<Q, R> extends SimpleForwardingServerCall<Q, R> {
             }
         }
         super.sendMessage(message);
+        leaveIfTaken(); // a stream that stays ready is not told so again
     }
 
     private synchronized void leaveIfTaken() {
-        if (!over && isReady()) {
-            places.forEach(Place::leave);
-            places.clear();
-            untaken = 0;
-            placed = 0;
+        if (!over && !claims.isEmpty() && isReady()) {
+            claims.forEach(Claim::leave);
+            claims.clear();
         }
     }
 
-    private synchronized List<Place> end() {
+    private synchronized List<Claim> end() {
         over = true;
-        return List.copyOf(places);
+        return List.copyOf(claims);
     }
 }

@@ -49,6 +49,32 @@ public final class FrozenReader implements AutoCloseable {
         return new FrozenReader(port, request.toByteArray());
     }
 
+    /** Asks so many times, up to 128, and keeps the windows of all streams shut. */
+    public static FrozenReader ofShutHttp2(int port, String path, int times) throws IOException {
+        ByteArrayOutputStream request = shutHttp2();
+        for (int stream = 1; stream < 2 * times; stream += 2) {
+            frame(request, HEADERS, END_OF_HEADERS | END_OF_STREAM, stream, headers("GET", path));
+        }
+        return new FrozenReader(port, request.toByteArray());
+    }
+
+    /** The same with calls of a method, each with an empty message. */
+    public static FrozenReader ofShutGrpc(int port, String method, int times) throws IOException {
+        ByteArrayOutputStream request = shutHttp2();
+        for (int stream = 1; stream < 2 * times; stream += 2) {
+            frame(request, HEADERS, END_OF_HEADERS, stream, headers("POST", "/" + method));
+            frame(request, DATA, END_OF_STREAM, stream, new byte[5]);
+        }
+        return new FrozenReader(port, request.toByteArray());
+    }
+
+    private static ByteArrayOutputStream shutHttp2() {
+        ByteArrayOutputStream request = new ByteArrayOutputStream();
+        request.writeBytes(ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
+        frame(request, SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 0});
+        return request;
+    }
+
     /** Windows as large as they may be: RFC 9113, 3.4, 6.5 and 6.9. */
     private static ByteArrayOutputStream http2() {
         ByteArrayOutputStream request = new ByteArrayOutputStream();

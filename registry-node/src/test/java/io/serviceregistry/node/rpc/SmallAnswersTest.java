@@ -1,0 +1,215 @@
+package io.serviceregistry.node.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import com.google.protobuf.Int32Value;
+import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.door.Failures.Kind;
+import io.serviceregistry.node.door.FrozenReader;
+import io.serviceregistry.node.testkit.Gates;
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ManualReadiness;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Many small answers on one connection. A request names the size of its answer; an empty one gets {@link #SMALL}. */
+@SuppressWarnings("NullAway.Init") // set before each test
+class SmallAnswersTest {
+    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final int ROOM_BYTES = 8 << 20;
+    private static final int CALLS = 60;
+    private static final Int32Value EMPTY = Int32Value.getDefaultInstance();
+    private static final BytesValue SMALL = BytesValue.of(ByteString.copyFrom(new byte[60_000]));
+
+    /** So many of these answers fit into a mebibyte. */
+    private static final int ALLOWED = 17;
+
+    private static final MethodDescriptor<Int32Value, BytesValue> WRITE = method("Write", MethodType.UNARY);
+    private static final MethodDescriptor<Int32Value, BytesValue> TALK = method("Talk", MethodType.BIDI_STREAMING);
+
+    private final ManualClock clock = new ManualClock();
+    private final AnswerRoom room = new AnswerRoom(ROOM_BYTES, clock);
+    private final AtomicInteger answered = new AtomicInteger();
+    private final BindableService answers = () -> ServerServiceDefinition.builder("test.Answers")
+            .addMethod(WRITE, ServerCalls.asyncUnaryCall(this::write))
+            .addMethod(TALK, ServerCalls.asyncBidiStreamingCall(this::talk))
+            .build();
+    private final GrpcServer server = new GrpcServer(
+            TestedDoor.loopback("cluster.members[0].grpc", 0),
+            List.of(answers),
+            TestedDoor.LIMITS,
+            Gates.open(new ManualReadiness()),
+            room,
+            new CallThreads(Runnable::run, Runnable::run));
+    private ManagedChannel channel;
+
+    @BeforeEach
+    void start() throws Exception {
+        server.start();
+        channel = NettyChannelBuilder.forAddress(
+                        TestedDoor.loopback("", server.port()).address())
+                .usePlaintext()
+                .flowControlWindow(16 << 10) // so that an answer waits at the node until it is asked for
+                .build();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        channel.shutdownNow();
+        server.close(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void beyondTheAllowanceUntakenOnesHavePlacesAndAreCut() throws Exception {
+        havePlacesAndAreCut(WRITE);
+    }
+
+    @Test
+    void theStreamsOfAConnectionShareItsAllowance() throws Exception {
+        havePlacesAndAreCut(TALK);
+    }
+
+    @Test
+    void whoTakesThemGetsThemWhileOthersHaveFilledTheRoom() throws Exception {
+        room.take(ROOM_BYTES, () -> {});
+        Talk<Int32Value, BytesValue> stream = new Talk<>(channel, TALK, CallOptions.DEFAULT);
+
+        for (int i = 0; i < CALLS; i++) {
+            assertThat(call(EMPTY)).isEqualTo(SMALL);
+            assertThat(stream.say(EMPTY, 1).take()).isEqualTo(SMALL);
+        }
+    }
+
+    @Test
+    void aBurstOfThemInAStreamNeedsNoRoom() throws Exception {
+        room.take(ROOM_BYTES, () -> {});
+
+        Talk<Int32Value, BytesValue> stream = new Talk<>(channel, TALK, CallOptions.DEFAULT).say(EMPTY, 10);
+        awaitAnswered(10);
+
+        for (int i = 0; i < 10; i++) {
+            assertThat(stream.take()).isEqualTo(SMALL);
+        }
+    }
+
+    @Test
+    void withoutAllowanceAndRoomTinyOnesGoAndAWriteIsNotCalledUnapplied() {
+        room.take(ROOM_BYTES, () -> {});
+        leaveUntaken(WRITE, ALLOWED);
+
+        Throwable refused = catchThrowable(() -> call(EMPTY));
+
+        assertThat(refused).isNotNull();
+        assertThat(Errors.info(refused).getReason()).isEqualTo("OVERLOADED");
+        assertThat(Errors.info(refused).getMetadataMap()).doesNotContainValue(Failures.NOT_APPLIED);
+        assertThat(call(Int32Value.of(900)).getValue().size()).isEqualTo(900);
+    }
+
+    @Test
+    void cancelledCallsAndStreamsGiveTheAllowanceBack() {
+        room.take(ROOM_BYTES, () -> {});
+        for (MethodDescriptor<Int32Value, BytesValue> method : List.of(WRITE, TALK)) {
+            leaveUntaken(method, ALLOWED).forEach(call -> call.cancel("not needed", null));
+
+            await().atMost(LONG)
+                    .untilAsserted(
+                            () -> assertThat(catchThrowable(() -> call(EMPTY))).isNull());
+        }
+    }
+
+    private void havePlacesAndAreCut(MethodDescriptor<?, ?> method) throws Exception {
+        try (FrozenReader caller = FrozenReader.ofShutGrpc(server.port(), method.getFullMethodName(), CALLS)) {
+            awaitAnswered(CALLS);
+            assertThat(room.taken()).isEqualTo((long) (CALLS - ALLOWED) * SMALL.getSerializedSize());
+
+            clock.advance(Duration.ofMinutes(1));
+            room.tick();
+
+            await().atMost(LONG).untilAsserted(() -> assertThat(room.taken()).isZero());
+        }
+    }
+
+    private List<ClientCall<?, ?>> leaveUntaken(MethodDescriptor<Int32Value, BytesValue> method, int times) {
+        var unused = call(Int32Value.of(1)); // the node knows the window from here on
+        answered.set(0);
+        List<ClientCall<?, ?>> calls = new ArrayList<>();
+        for (int i = 0; i < times; i++) {
+            ClientCall<Int32Value, BytesValue> call = channel.newCall(method, CallOptions.DEFAULT);
+            call.start(new ClientCall.Listener<>() {}, new Metadata());
+            call.sendMessage(EMPTY);
+            call.halfClose();
+            calls.add(call);
+        }
+        awaitAnswered(times);
+        return calls;
+    }
+
+    private void awaitAnswered(int times) {
+        await().atMost(LONG).untilAsserted(() -> assertThat(answered.get()).isGreaterThanOrEqualTo(times));
+    }
+
+    private BytesValue call(Int32Value request) {
+        return ClientCalls.blockingUnaryCall(channel, WRITE, CallOptions.DEFAULT, request);
+    }
+
+    private void write(Int32Value request, StreamObserver<BytesValue> caller) {
+        UnaryCall.answer(
+                caller, Kind.WRITE, () -> CompletableFuture.completedFuture(request), SmallAnswersTest::answer);
+        answered.incrementAndGet();
+    }
+
+    private StreamObserver<Int32Value> talk(StreamObserver<BytesValue> caller) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(Int32Value request) {
+                caller.onNext(answer(request));
+                answered.incrementAndGet();
+            }
+
+            @Override
+            public void onError(Throwable gone) {}
+
+            @Override
+            public void onCompleted() {
+                caller.onCompleted();
+            }
+        };
+    }
+
+    private static BytesValue answer(Int32Value request) {
+        return request.equals(EMPTY) ? SMALL : BytesValue.of(ByteString.copyFrom(new byte[request.getValue()]));
+    }
+
+    private static MethodDescriptor<Int32Value, BytesValue> method(String name, MethodType type) {
+        return MethodDescriptor.<Int32Value, BytesValue>newBuilder()
+                .setType(type)
+                .setFullMethodName("test.Answers/" + name)
+                .setRequestMarshaller(ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
+                .setResponseMarshaller(ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
+                .build();
+    }
+}
