@@ -18,7 +18,7 @@ public final class AnswerAllowance {
      */
     public static final int TINY_BYTES = 1 << 10;
 
-    /** Sixteen of the largest small answers at once, and the window with which gRPC's clients begin. */
+    /** Sixteen of the largest small answers at once, or the news of 100,000 leases at 9 bytes each. */
     static final int MAX_BYTES = 1 << 20;
 
     private final AtomicInteger used = new AtomicInteger();
@@ -51,13 +51,12 @@ public final class AnswerAllowance {
     /**
      * Counts an answer that is about to be sent.
      *
+     * @param smallBytes a larger answer needs a place in any case
      * @param cut ends its call, should it get a place; must not block
      * @throws TooManyAnswersException when it needs a place, and there is none
      */
-    public Claim claim(int bytes, AnswerRoom room, Runnable cut) {
-        return bytes <= AnswerRoom.SMALL_BYTES && use(bytes)
-                ? new Claim(bytes, null)
-                : new Claim(0, room.take(bytes, cut));
+    public Claim claim(int bytes, int smallBytes, AnswerRoom room, Runnable cut) {
+        return bytes <= smallBytes && use(bytes) ? new Claim(bytes, null) : new Claim(0, room.take(bytes, cut));
     }
 
     private boolean use(int bytes) {

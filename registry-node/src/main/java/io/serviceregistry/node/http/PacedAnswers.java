@@ -72,7 +72,7 @@ public final class PacedAnswers implements HttpRoutes {
         }
         Claim claim;
         try {
-            claim = allowanceOf(ctx).claim(content.length(), room, () -> cut(ctx));
+            claim = allowanceOf(ctx).claim(content.length(), AnswerRoom.SMALL_BYTES, room, () -> cut(ctx));
         } catch (TooManyAnswersException e) {
             // Of a write too: it may be done, and must not be called "not applied".
             return Problems.response(e, Kind.READ).toHttpResponse();

@@ -76,10 +76,8 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
         };
     }
 
-    /** Counts an answer of this call; throws as {@link AnswerAllowance#claim} does. */
-    static Claim claim(ServerCall<?, ?> call, int bytes, AnswerRoom room, Runnable cut) {
-        return Objects.requireNonNull(call.getAttributes().get(ClientConnections.ALLOWANCE))
-                .claim(bytes, room, cut);
+    static AnswerAllowance allowanceOf(ServerCall<?, ?> call) {
+        return Objects.requireNonNull(call.getAttributes().get(ClientConnections.ALLOWANCE));
     }
 
     /**
@@ -111,7 +109,7 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
         public void sendMessage(R message) {
             int bytes = bytes(message);
             if (bytes > AnswerAllowance.TINY_BYTES) {
-                hold(claim(this, bytes, room, () -> cut(context)));
+                hold(allowanceOf(this).claim(bytes, AnswerRoom.SMALL_BYTES, room, () -> cut(context)));
             }
             super.sendMessage(message);
         }

@@ -27,6 +27,12 @@ final class StreamedAnswers<Q, R> extends SimpleForwardingServerCall<Q, R> {
      */
     private static final int READY_BYTES = 4 << 10;
 
+    /**
+     * Up to here an answer may use the allowance: one that names each of the 10,000 leases of its request, as after an outage. Its holder
+     * must hear of them also while others have filled the room, and a reset would take the renewals of all his leases with it.
+     */
+    private static final int SMALL_BYTES = 128 << 10;
+
     private final AnswerRoom room;
     private final Runnable cut;
     private final List<Claim> claims = new ArrayList<>();
@@ -75,7 +81,7 @@ final class StreamedAnswers<Q, R> extends SimpleForwardingServerCall<Q, R> {
         int bytes = ((MessageLite) message).getSerializedSize();
         if (bytes > AnswerAllowance.TINY_BYTES || !isReady()) {
             try {
-                claims.add(RoomForAnswers.claim(this, bytes, room, cut));
+                claims.add(RoomForAnswers.allowanceOf(this).claim(bytes, SMALL_BYTES, room, cut));
             } catch (TooManyAnswersException e) {
                 over = true; // an error would wait behind the answers before it
                 cut.run();

@@ -31,6 +31,10 @@ class UntakenStreamsTest {
                     LongStream.range(0, 10_000).mapToObj(i -> (1L << 40) + i).toList())
             .build();
 
+    private static final ServerReflectionRequest LONG_QUESTION = ServerReflectionRequest.newBuilder()
+            .setListServices("?".repeat(500_000))
+            .build();
+
     private TestedDoor door;
     private ManagedChannel channel;
 
@@ -54,7 +58,7 @@ class UntakenStreamsTest {
     void aStreamWhoseAnswersFindNoRoomIsCut() throws Exception {
         AnswerRoom.Place others = door.answers.take(TestedDoor.ANSWER_BYTES, () -> {});
 
-        assertThat(renewals().say(UNKNOWN, 1).awaitEnd()).isEqualTo(Status.Code.CANCELLED);
+        assertThat(reflection().say(LONG_QUESTION, 1).awaitEnd()).isEqualTo(Status.Code.CANCELLED);
 
         others.leave();
         awaitFreeRoom();
@@ -62,11 +66,11 @@ class UntakenStreamsTest {
 
     @Test
     void answersThatAreTakenLateAreAllThereAndGiveTheirRoomBack() throws Exception {
-        Talk<KeepAliveRequest, KeepAliveResponse> slow = renewals().say(UNKNOWN, 8);
+        Talk<KeepAliveRequest, KeepAliveResponse> slow = renewals().say(UNKNOWN, 16);
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(door.answers.taken()).isGreaterThan(6L * UNKNOWN.getSerializedSize()));
 
-        for (int i = 0; i < 8; i++) {
+        for (int i = 0; i < 16; i++) {
             assertThat(slow.take().getExceptionsCount()).isEqualTo(10_000);
         }
         awaitFreeRoom();
@@ -75,12 +79,7 @@ class UntakenStreamsTest {
     @Test
     void reflectionWhichRepeatsItsQuestionIsCutAfterItsTime() throws Exception {
         Talk<ServerReflectionRequest, ServerReflectionResponse> deaf =
-                new Talk<>(channel, ServerReflectionGrpc.getServerReflectionInfoMethod(), CallOptions.DEFAULT);
-        deaf.say(
-                ServerReflectionRequest.newBuilder()
-                        .setListServices("?".repeat(500_000))
-                        .build(),
-                1);
+                reflection().say(LONG_QUESTION, 1);
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(door.answers.taken()).isGreaterThan(500_000));
 
@@ -104,6 +103,27 @@ class UntakenStreamsTest {
         }
 
         assertThat(door.answers.taken()).isEqualTo(TestedDoor.ANSWER_BYTES);
+    }
+
+    @Test
+    void aHolderOfAHundredThousandLeasesHearsOfEachWhileOthersHaveFilledTheRoom() throws Exception {
+        door.answers.take(TestedDoor.ANSWER_BYTES, () -> {});
+        KeepAliveRequest lost = KeepAliveRequest.newBuilder()
+                .addAllLeaseIds(
+                        LongStream.range(100_000_000, 100_010_000).boxed().toList())
+                .build();
+
+        Talk<KeepAliveRequest, KeepAliveResponse> holder = renewals().say(lost, 10);
+
+        for (int i = 0; i < 10; i++) {
+            KeepAliveResponse answer = holder.take();
+            assertThat(answer.getExceptionsCount()).isEqualTo(10_000);
+            assertThat(answer.getSerializedSize()).isGreaterThan(AnswerRoom.SMALL_BYTES);
+        }
+    }
+
+    private Talk<ServerReflectionRequest, ServerReflectionResponse> reflection() {
+        return new Talk<>(channel, ServerReflectionGrpc.getServerReflectionInfoMethod(), CallOptions.DEFAULT);
     }
 
     private Talk<KeepAliveRequest, KeepAliveResponse> renewals() {
