@@ -12,10 +12,13 @@ import io.serviceregistry.proto.v1.WatchRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream of one watch. What the caller does not read fills gRPC's buffer of the call, 32 KiB, and one response beyond; the
+ * The stream of one watch. What the caller does not read fills gRPC's buffer of the call, {@link #READY_BYTES}, and one response beyond; the
  * rest waits in the change log. Thread-safe.
  */
 final class WatchStream implements WatchOutlet {
+    /** In place of gRPC's 32 KiB, which the thousand calls of a connection may each leave untaken. */
+    private static final int READY_BYTES = 8 << 10;
+
     private final ServerCallStreamObserver<EncodedWatchResponse> caller;
     private final WatchMapper mapper;
     private final WatchQuery query;
@@ -36,6 +39,7 @@ final class WatchStream implements WatchOutlet {
             WatchMapper mapper) {
         try {
             WatchStream stream = new WatchStream(caller, mapper, RequestMapper.watch(request));
+            caller.setOnReadyThreshold(READY_BYTES);
             caller.setOnReadyHandler(stream::wake);
             caller.setOnCancelHandler(stream::cancel);
             var unused = watches.watch(Callers.starting(), stream.query, stream).whenComplete((begun, failure) -> {

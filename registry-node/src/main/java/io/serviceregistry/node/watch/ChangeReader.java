@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceView;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class ChangeReader {
     private final StepLimits limits;
 
     /** What changed from one state to a later one; no events when nothing that matches did. */
-    record Step(long toRevision, boolean coalesced, List<WatchEvent> events) {}
+    record Step(long toRevision, boolean coalesced, Iterator<WatchEvent> events) {}
 
     /** The first and the last of several changes of one instance. */
     private record Net(
@@ -54,14 +55,14 @@ final class ChangeReader {
         long bytes = 0;
         long to = revision - 1;
         for (ChangeSet set : block.get()) {
+            if (isLarge(set)) {
+                return Optional.of(events.isEmpty() ? alone(set) : new Step(to, false, events.iterator()));
+            }
             for (Change change : set.changes()) {
-                if (filter.covers(change.key().service())) {
-                    Optional<WatchEvent> event = WatchEvent.of(
-                            filter, set.revision(), change.key(), change.before(), change.after(), change.reason());
-                    if (event.isPresent()) {
-                        events.add(event.get());
-                        bytes += InstanceSize.of(event.get().instance());
-                    }
+                Optional<WatchEvent> event = findEvent(set, change);
+                if (event.isPresent()) {
+                    events.add(event.get());
+                    bytes += InstanceSize.of(event.get().instance());
                 }
             }
             to = set.revision();
@@ -69,7 +70,30 @@ final class ChangeReader {
                 break;
             }
         }
-        return Optional.of(new Step(to, false, events));
+        return Optional.of(new Step(to, false, events.iterator()));
+    }
+
+    private boolean isLarge(ChangeSet set) {
+        return set.changes().size() > limits.maxEvents();
+    }
+
+    /**
+     * A large revision is a step of its own, whose events are made as they are sent. One override may change 100,000 instances: a list of
+     * these events would be megabytes for each reader who stops within it, while the change set is shared by all.
+     */
+    private Step alone(ChangeSet set) {
+        return new Step(
+                set.revision(),
+                false,
+                set.changes().stream()
+                        .flatMap(change -> findEvent(set, change).stream())
+                        .iterator());
+    }
+
+    private Optional<WatchEvent> findEvent(ChangeSet set, Change change) {
+        return filter.covers(change.key().service())
+                ? WatchEvent.of(filter, set.revision(), change.key(), change.before(), change.after(), change.reason())
+                : Optional.empty();
     }
 
     private Optional<Step> coalesced(long revision) {
@@ -85,6 +109,9 @@ final class ChangeReader {
                 break;
             }
             for (ChangeSet set : block.get()) {
+                if (isLarge(set)) {
+                    return Optional.of(nets.isEmpty() ? alone(set) : netStep(to, nets));
+                }
                 bytes += add(set, nets);
                 to = set.revision();
                 if (nets.size() >= limits.maxEvents() || bytes >= limits.maxBytes()) {
@@ -92,10 +119,14 @@ final class ChangeReader {
                 }
             }
         }
+        return Optional.of(netStep(to, nets));
+    }
+
+    private Step netStep(long to, Map<InstanceKey, Net> nets) {
         List<WatchEvent> events = new ArrayList<>();
         nets.forEach((key, net) -> WatchEvent.of(filter, net.revision(), key, net.before(), net.after(), net.reason())
                 .ifPresent(events::add));
-        return Optional.of(new Step(to, true, events));
+        return new Step(to, true, events.iterator());
     }
 
     /** Adds a change set; the bytes of what came to it. */

@@ -18,6 +18,11 @@ final class InstanceSize {
 
     private InstanceSize() {}
 
+    /** An event without an instance still has its key. */
+    static int ofEvent(WatchEvent event) {
+        return Math.max(FIXED_BYTES, of(event.instance()));
+    }
+
     /** The characters of its texts, and what surrounds them. */
     static int of(@Nullable InstanceView view) {
         if (view == null) {

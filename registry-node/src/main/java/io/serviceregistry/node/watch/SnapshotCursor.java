@@ -35,7 +35,7 @@ final class SnapshotCursor {
     List<InstanceView> next() {
         List<InstanceView> part = new ArrayList<>();
         long bytes = 0;
-        while (part.size() < limits.maxEvents() && bytes < limits.maxBytes() && advance()) {
+        while (part.size() < limits.maxEvents() && bytes < limits.partBytes() && advance()) {
             InstanceView instance = instances.next();
             if (filter.matches(instance)) {
                 part.add(instance);

@@ -7,10 +7,8 @@ import io.serviceregistry.node.watch.WatchContent.Changes;
 import io.serviceregistry.node.watch.WatchContent.Resync;
 import io.serviceregistry.node.watch.WatchContent.Snapshot;
 import io.serviceregistry.node.watch.WatchContent.Synced;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -68,7 +66,7 @@ public final class Subscription {
     // Of the run under way:
     private long position;
     private @Nullable SnapshotCursor snapshot;
-    private final Queue<WatchContent> parts = new ArrayDeque<>();
+    private @Nullable ChangeCursor changes;
 
     /** A state that takes the place of what the reader has. */
     private record Replacement(CatalogView view, Resync.Reason reason) {}
@@ -230,8 +228,10 @@ public final class Subscription {
             sendSnapshot(cursor);
             return true;
         }
-        WatchContent part = parts.poll();
-        if (part != null) {
+        ChangeCursor begun = changes;
+        if (begun != null) {
+            Changes part = begun.next();
+            changes = part.continues() ? begun : null;
             send(part);
             return true;
         }
@@ -239,11 +239,11 @@ public final class Subscription {
     }
 
     private boolean hasMore() {
-        return replacement != null || snapshot != null || !parts.isEmpty() || pending.isMarked();
+        return replacement != null || snapshot != null || changes != null || pending.isMarked();
     }
 
     private WatchTooSlowException tooSlow() {
-        return new WatchTooSlowException(snapshot == null && parts.isEmpty() ? position : 0);
+        return new WatchTooSlowException(snapshot == null && changes == null ? position : 0);
     }
 
     private void send(WatchContent content) {
@@ -259,7 +259,7 @@ public final class Subscription {
     }
 
     private void restart(Replacement next) {
-        parts.clear();
+        changes = null;
         snapshot = new SnapshotCursor(next.view(), filter, limits);
         position = next.view().image().revision();
         counts.countResync(next.reason());
@@ -292,20 +292,10 @@ public final class Subscription {
         }
         long before = position;
         position = step.toRevision();
-        if (!step.events().isEmpty()) {
-            split(before, step);
+        if (step.events().hasNext()) {
+            changes = new ChangeCursor(before, step, limits);
         }
         return true;
-    }
-
-    /** Nearly always one part: a revision of more events than one content should have goes on in the next. */
-    private void split(long before, ChangeReader.Step step) {
-        List<WatchEvent> events = step.events();
-        for (int start = 0; start < events.size(); start += limits.maxEvents()) {
-            int end = Math.min(events.size(), start + limits.maxEvents());
-            parts.add(new Changes(
-                    before, step.toRevision(), step.coalesced(), end < events.size(), events.subList(start, end)));
-        }
     }
 
     private boolean sendBookmark() {

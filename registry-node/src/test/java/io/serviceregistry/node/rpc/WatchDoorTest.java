@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.serviceregistry.node.agreement.Divergence;
+import io.serviceregistry.node.door.FrozenReader;
 import io.serviceregistry.node.service.Watches;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.DeregisterRequest;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.EmptyReason;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
@@ -30,6 +32,7 @@ import io.serviceregistry.proto.v1.WatchSynced;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -273,6 +276,25 @@ class WatchDoorTest {
             long resume = Long.parseLong(info.getMetadataOrThrow("resume_revision"));
             assertThat(resume).isBetween(1L, revision() - 1);
         });
+    }
+
+    @Test
+    void aCallerWhoseWindowIsShutIsSentLittleOfALargeSnapshot() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            register("payments", "i-" + i, MUCH);
+        }
+        String watch = DiscoveryServiceGrpc.getWatchMethod().getFullMethodName();
+        try (FrozenReader frozen = FrozenReader.ofShutGrpc(door.server.port(), watch, 1)) {
+            await().untilAsserted(() -> assertThat(door.hub.counts().sent()).isPositive());
+
+            // Only a watch that has more to send is given up.
+            await().untilAsserted(() -> {
+                IntStream.range(0, 60).forEach(second -> door.hub.tick());
+                assertThat(door.hub.counts().cut()).isEqualTo(1);
+            });
+
+            assertThat(door.hub.counts().sent()).as("parts of one instance").isLessThanOrEqualTo(2);
+        }
     }
 
     private static WatchRequest resume(String cluster, long revision) {

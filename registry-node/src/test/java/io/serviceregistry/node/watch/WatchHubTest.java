@@ -2,7 +2,12 @@ package io.serviceregistry.node.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LoggedRegistry;
@@ -16,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,13 +31,16 @@ class WatchHubTest {
     private static final WatchFilter PAYMENTS =
             new WatchFilter("default", new TreeSet<>(List.of("payments")), all -> true);
 
+    /** Two instances of 4 KB fill a part; the small one may come before them. */
+    private static final int LARGE_IN_A_PART = 3;
+
     private final LoggedRegistry registry = LoggedRegistry.started();
-    private final WatchHub hub =
-            new WatchHub(new WatchLimits(100, 1 << 20, 10), this::view, Runnable::run, Runnable::run);
+    private WatchHub hub = new WatchHub(new WatchLimits(100, 1 << 20, 10), this::view, Runnable::run, Runnable::run);
     private final Outlet outlet = new Outlet();
 
     @BeforeEach
     void aServiceOfOne() {
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         registry.apply(Fixtures.register("payments/i-1"));
         hub.restored(view());
     }
@@ -100,6 +109,61 @@ class WatchHubTest {
         assertThat(hub.counts().cut()).isEqualTo(1);
     }
 
+    @Test
+    void aSnapshotComesInSmallParts() {
+        registerLarge(30);
+        watch();
+
+        assertThat(sent(Snapshot.class))
+                .allSatisfy(part -> assertThat(part.instances()).hasSizeLessThanOrEqualTo(LARGE_IN_A_PART))
+                .flatMap(Snapshot::instances)
+                .hasSize(31);
+    }
+
+    @Test
+    void whatOneCommandChangedComesInSmallPartsThatBelongTogether() {
+        registerLarge(30);
+        watch();
+        long before = view().image().revision();
+
+        change(Fixtures.override(OverrideScope.of(Fixtures.service("payments")), Status.DRAINING));
+
+        List<Changes> parts = sent(Changes.class);
+        assertThat(parts)
+                .allSatisfy(part -> {
+                    assertThat(part.events()).hasSizeLessThanOrEqualTo(LARGE_IN_A_PART);
+                    assertThat(part.fromRevision()).isEqualTo(before);
+                    assertThat(part.toRevision()).isEqualTo(before + 1);
+                })
+                .flatMap(Changes::events)
+                .hasSize(31);
+        assertThat(parts).filteredOn(part -> !part.continues()).containsExactly(parts.get(parts.size() - 1));
+    }
+
+    @Test
+    void theEventsOfALargeRevisionAreNotMadeForAReaderWhoStopsWithinIt() {
+        StepLimits twoAtOnce = new StepLimits(1_000, 2, 1 << 20);
+        hub = new WatchHub(new WatchLimits(100, 1 << 20, 10, twoAtOnce), this::view, Runnable::run, Runnable::run);
+        hub.restored(view());
+        int instances = 30;
+        for (int i = 0; i < instances; i++) {
+            change("payments/many-" + i);
+        }
+        AtomicInteger looks = new AtomicInteger();
+        WatchFilter counting = new WatchFilter("default", PAYMENTS.services(), all -> looks.incrementAndGet() > 0);
+        var unused = hub.watch(new WatchStart(view(), Optional.empty(), newest -> Optional.empty()), counting, outlet);
+        outlet.takes = outlet.sent.size() + 1;
+        looks.set(0);
+
+        change(Fixtures.override(OverrideScope.of(Fixtures.service("payments")), Status.DRAINING));
+
+        assertThat(sent(Changes.class)).hasSize(1);
+        assertThat(looks).as("instances looked at, before and after").hasValueLessThan(10);
+        outlet.takes = Integer.MAX_VALUE;
+        tick(Subscriptions.TURNS);
+        assertThat(sent(Changes.class)).flatMap(Changes::events).hasSize(instances + 1);
+    }
+
     /** The pool and the thread of the hub are this one: whatever escaped would end the test as it would end a thread of a node. */
     @Test
     void anOutletThatFailsAtAnyStepEndsItsOwnWatchAlone() {
@@ -123,8 +187,24 @@ class WatchHubTest {
         }
     }
 
+    private void registerLarge(int instances) {
+        for (int i = 0; i < instances; i++) {
+            change(Fixtures.register(Fixtures.spec("payments/large-" + i).toBuilder()
+                    .metadata(Fixtures.metadata("note", "x".repeat(4_000)))
+                    .build()));
+        }
+    }
+
+    private <T> List<T> sent(Class<T> kind) {
+        return outlet.sent.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
     private void change(String key) {
-        List<LoggedCommand> commands = List.of(LoggedCommand.internal(Fixtures.register(key)));
+        change(Fixtures.register(key));
+    }
+
+    private void change(Command command) {
+        List<LoggedCommand> commands = List.of(LoggedCommand.internal(command));
         hub.changed(List.of(Objects.requireNonNull(registry.apply(registry.nextHeader(registry.timeMillis()), commands)
                 .get(0)
                 .changes())));
@@ -144,15 +224,16 @@ class WatchHubTest {
         return new CatalogView(registry.image());
     }
 
-    /** A reader that takes all, or nothing. */
+    /** A reader that takes so many contents, or nothing. */
     private static final class Outlet implements WatchOutlet {
         private final List<WatchContent> sent = new ArrayList<>();
         private boolean ready = true;
+        private int takes = Integer.MAX_VALUE;
         private @Nullable RuntimeException end;
 
         @Override
         public boolean isReady() {
-            return ready;
+            return ready && sent.size() < takes;
         }
 
         @Override
