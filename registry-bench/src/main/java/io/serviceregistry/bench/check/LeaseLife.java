@@ -10,6 +10,9 @@ import java.util.List;
  * <p>The promise is to a holder of whose renewals one reaches a healthy node within every TTL, answered well or not. So a
  * try counts when a healthy node answered it, were it with a failure: one that was only sent may have waited in front of a
  * node that had no time to take it in, or died with one.
+ *
+ * <p>The answer that tells of a lapse can get lost in a fault. Such a lapse shows in the count that the registry keeps with the lease,
+ * and is judged by the same rule: by the holder's tries since the count before.
  */
 public final class LeaseLife {
     /** Between the arrival of a renewal at a node and its place in the log, on a busy machine. */
@@ -25,6 +28,9 @@ public final class LeaseLife {
     private long renewedNanos;
     private long renewals;
     private long lapsesOwed;
+    private long lapsesUnheard;
+    /** Since the last count. */
+    private boolean wasLate;
 
     /**
      * The life of a lease from its grant.
@@ -44,9 +50,10 @@ public final class LeaseLife {
         }
     }
 
-    /** A renewal was answered: the lease ran on. */
-    public synchronized void renewed(long callNanos) {
+    /** A renewal was answered: the lease ran on, be it only since a renewal whose answer was lost. */
+    public synchronized void renewed(long callNanos, long answeredNanos) {
         renewals++;
+        wasLate |= !keptTrying(answeredNanos);
         next(callNanos);
     }
 
@@ -64,8 +71,31 @@ public final class LeaseLife {
                                     .toList()));
         } else {
             lapsesOwed++;
+            wasLate = true;
         }
         next(callNanos);
+    }
+
+    /** Whether the holder was late since the last count: until the next one, that excuses unheard lapses. */
+    public synchronized boolean wasLate() {
+        return wasLate;
+    }
+
+    /** A node said how often the lease has lapsed so far. */
+    public synchronized void counted(long lapses, long answeredNanos) {
+        boolean late = wasLate || !keptTrying(answeredNanos);
+        wasLate = false;
+        while (lapsesOwed + violations.size() < lapses) {
+            lapsesUnheard++;
+            if (late) {
+                lapsesOwed++;
+            } else {
+                violations.add(new Violation(
+                        "NoEarlyExpiry",
+                        key + " has lapsed unheard, " + lapses
+                                + " times in all, although a renewal had reached a healthy node within every TTL"));
+            }
+        }
     }
 
     private long sinceRenewal(long nanos) {
@@ -98,6 +128,11 @@ public final class LeaseLife {
     /** How many times it lapsed because its holder was late. */
     public synchronized long lapsesOwed() {
         return lapsesOwed;
+    }
+
+    /** How many lapses, owed or not, only a count told of. */
+    public synchronized long lapsesUnheard() {
+        return lapsesUnheard;
     }
 
     /** The lapses that should not have been. */

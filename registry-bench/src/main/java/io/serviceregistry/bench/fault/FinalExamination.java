@@ -2,9 +2,7 @@ package io.serviceregistry.bench.fault;
 
 import io.serviceregistry.bench.check.Violation;
 import io.serviceregistry.bench.cluster.Certificates;
-import io.serviceregistry.proto.v1.Instance;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 
 /**
@@ -51,7 +49,9 @@ final class FinalExamination {
         for (NodeCalls node : cluster.calls()) {
             KeptInstances kept = cluster.load().kept();
             violations.addAll(kept.missing(node.node(), node.held(kept.services())));
-            examineLate(node.node(), node.held(List.of(LateHolders.SERVICE)).values());
+            cluster.load()
+                    .late()
+                    .examine(node.held(List.of(LateHolders.SERVICE)).values());
         }
         cluster.disagreement().ifPresent(violations::add);
     }
@@ -61,17 +61,5 @@ final class FinalExamination {
         ailment.ifPresent(text ->
                 violations.add(new Violation("Availability", "the cluster does not heal " + when + ": " + text)));
         return ailment.isEmpty();
-    }
-
-    /** A lapse whose answer got lost has been noticed by nobody, and is found here. */
-    private void examineLate(String node, Collection<Instance> instances) {
-        long lapses = instances.stream().mapToLong(Instance::getLapses).sum();
-        long known = cluster.load().late().lapsesOwed()
-                + cluster.load().late().violations().size();
-        if (lapses > known) {
-            violations.add(new Violation(
-                    "NoEarlyExpiry",
-                    node + " counts " + lapses + " lapses of leases renewed late; the holders know of " + known));
-        }
     }
 }

@@ -2,9 +2,14 @@ package io.serviceregistry.bench.fault;
 
 import io.serviceregistry.bench.check.LeaseLife;
 import io.serviceregistry.bench.check.Violation;
+import io.serviceregistry.proto.v1.Consistency;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.GetInstanceRequest;
+import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import io.serviceregistry.proto.v1.LeasePolicy;
+import io.serviceregistry.proto.v1.ReadOptions;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
@@ -13,6 +18,7 @@ import io.serviceregistry.proto.v1.RenewalStatus;
 import io.serviceregistry.proto.v1.RequestId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -78,19 +84,24 @@ final class LateHolders {
     }
 
     private CompletableFuture<Holder> grant(String instanceId, int firstNode) {
+        InstanceKey key = InstanceKey.newBuilder()
+                .setService(SERVICE)
+                .setInstanceId(instanceId)
+                .build();
         RegisterRequest request = RegisterRequest.newBuilder()
                 // Without an id a try that was given up could come last, and take the lease from its holder.
                 .setRequestId(RequestId.newBuilder()
                         .setClientId(UUID.randomUUID().toString())
                         .setSequence(1))
                 .setInstance(InstanceSpec.newBuilder()
-                        .setKey(InstanceKey.newBuilder().setService(SERVICE).setInstanceId(instanceId))
+                        .setKey(key)
                         .setLease(LeasePolicy.newBuilder()
                                 .setTtlMillis(TTL.toMillis())
                                 .setNeverRemove(true)))
                 .build();
         LeaseLife life = new LeaseLife(instanceId, TTL.toNanos(), System.nanoTime());
-        return insist(request, firstNode, MAX_GRANT_TRIES).thenApply(granted -> new Holder(granted.getLeaseId(), life));
+        return insist(request, firstNode, MAX_GRANT_TRIES)
+                .thenApply(granted -> new Holder(key, granted.getLeaseId(), life));
     }
 
     /** Asks one node after the other until one answers. */
@@ -118,6 +129,22 @@ final class LateHolders {
         return holders.stream().mapToLong(holder -> holder.life.lapsesOwed()).sum();
     }
 
+    /** Lapses whose answers were lost. */
+    long lapsesUnheard() {
+        return holders.stream().mapToLong(holder -> holder.life.lapsesUnheard()).sum();
+    }
+
+    /** Holds the lapses that a node counts against those that the holders know of. */
+    void examine(Collection<Instance> held) {
+        long nowNanos = System.nanoTime();
+        for (Holder holder : holders) {
+            held.stream()
+                    .filter(instance ->
+                            instance.getSpec().getKey().getInstanceId().equals(holder.key.getInstanceId()))
+                    .forEach(instance -> holder.life.counted(instance.getLapses(), nowNanos));
+        }
+    }
+
     List<Violation> violations() {
         return holders.stream()
                 .flatMap(holder -> holder.life.violations().stream())
@@ -132,10 +159,14 @@ final class LateHolders {
 
     /** The holder of one lease. */
     private final class Holder {
+        private final InstanceKey key;
         private final long leaseId;
         private final LeaseLife life;
+        /** An answer has been lost since the lapses were last counted. */
+        private volatile boolean inDoubt;
 
-        private Holder(long leaseId, LeaseLife life) {
+        private Holder(InstanceKey key, long leaseId, LeaseLife life) {
+            this.key = key;
             this.leaseId = leaseId;
             this.life = life;
         }
@@ -147,7 +178,13 @@ final class LateHolders {
             CompletableFuture<Heard> one = ask(nodes.get(first), callNanos);
             CompletableFuture<Heard> other = ask(nodes.get(second), callNanos);
             // Both answers: whichever was logged first has seen a lapse, whichever comes back first.
-            var unused = one.thenAcceptBoth(other, (left, right) -> judge(callNanos, List.of(left, right)));
+            var unused = one.thenAcceptBoth(other, (left, right) -> {
+                judge(callNanos, List.of(left, right));
+                inDoubt |= !left.isAnswer() || !right.isAnswer();
+                if ((inDoubt || life.wasLate()) && (left.isAnswer() || right.isAnswer())) {
+                    count(nodes.get(left.isAnswer() ? first : second));
+                }
+            });
             unused = patiently(one)
                     .thenAcceptBothAsync(
                             patiently(other),
@@ -187,7 +224,7 @@ final class LateHolders {
             }
             for (Heard answer : answers) {
                 if (answer.status() == RenewalStatus.RENEWAL_STATUS_RENEWED) {
-                    life.renewed(callNanos);
+                    life.renewed(callNanos, answer.atNanos());
                     return;
                 }
             }
@@ -195,6 +232,19 @@ final class LateHolders {
                     .filter(Heard::isAnswer)
                     .findFirst()
                     .ifPresent(answer -> life.lapsed(callNanos, answer.atNanos(), "gone"));
+        }
+
+        /** At once, so that having been late in one fault excuses no lapse in the next. */
+        private void count(NodeCalls node) {
+            GetInstanceRequest request = GetInstanceRequest.newBuilder()
+                    .setKey(key)
+                    .setRead(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_LINEARIZABLE))
+                    .build();
+            var unused = node.call(DiscoveryServiceGrpc.getGetInstanceMethod(), request, ANSWER)
+                    .thenAccept(answer -> {
+                        inDoubt = false;
+                        life.counted(answer.getInstance().getLapses(), System.nanoTime());
+                    });
         }
 
         private void goOn(long callNanos, boolean answered) {

@@ -47,6 +47,9 @@ public record Report(List<Violation> violations, List<String> skipped, Map<Strin
                 "  lapses owed, not owed",
                 cluster.load().late().lapsesOwed() + ", "
                         + cluster.load().late().violations().size());
+        counts.put(
+                "  lapses whose answer was lost",
+                Long.toString(cluster.load().late().lapsesUnheard()));
         counts.put("digests compared", Long.toString(cluster.digests().compared()));
         return counts;
     }

@@ -30,7 +30,7 @@ class LeaseLifeTest {
     @Test
     void triesCountFromTheLastRenewal() {
         life.reached(millis(3_300), millis(3_310));
-        life.renewed(millis(3_300));
+        life.renewed(millis(3_300), millis(3_310));
         life.reached(millis(7_600), millis(7_610)); // 4.3 s later
         life.lapsed(millis(7_600), millis(7_610), "lapsed");
         assertThat(life.violations()).isEmpty();
@@ -64,9 +64,46 @@ class LeaseLifeTest {
         life.reached(millis(3_300), millis(3_310));
         life.lapsed(millis(5_000), millis(5_010), "lapsed");
         life.reached(millis(8_300), millis(8_310));
-        life.renewed(millis(8_300));
+        life.renewed(millis(8_300), millis(8_310));
         assertThat(life.violations()).hasSize(1);
         assertThat(life.renewals()).isEqualTo(1);
+    }
+
+    @Test
+    void anUnheardLapseOfAHolderThatWasLateIsOwed() {
+        life.renewed(millis(9_000), millis(9_010));
+        life.counted(1, millis(9_020));
+        assertThat(life.violations()).isEmpty();
+        assertThat(life.lapsesOwed()).isEqualTo(1);
+        assertThat(life.lapsesUnheard()).isEqualTo(1);
+    }
+
+    @Test
+    void anUnheardLapseOfAHolderThatTriedInTimeIsOneViolationHoweverOftenItIsCounted() {
+        life.reached(millis(2_300), millis(3_300));
+        life.renewed(millis(4_900), millis(4_950));
+        life.counted(1, millis(4_960));
+        life.counted(1, millis(4_970));
+        assertThat(life.violations()).hasSize(1);
+        assertThat(life.lapsesOwed()).isZero();
+    }
+
+    @Test
+    void havingBeenLateExcusesNoLapseAfterTheNextCount() {
+        life.renewed(millis(9_000), millis(9_010));
+        life.counted(0, millis(9_020));
+        life.renewed(millis(11_500), millis(11_510));
+        life.counted(1, millis(11_520));
+        assertThat(life.violations()).hasSize(1);
+    }
+
+    @Test
+    void aLongSilenceCanHoldAnUnheardLapseBeforeTheOneThatIsHeard() {
+        life.lapsed(millis(12_000), millis(12_010), "lapsed");
+        life.counted(2, millis(12_020));
+        assertThat(life.violations()).isEmpty();
+        assertThat(life.lapsesOwed()).isEqualTo(2);
+        assertThat(life.lapsesUnheard()).isEqualTo(1);
     }
 
     private static long millis(long millis) {
