@@ -5,6 +5,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.node.testkit.ClosedPorts;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DeregisterResponse;
@@ -59,7 +61,7 @@ public final class ScriptedNode implements AutoCloseable {
     private volatile @Nullable ResponseHeader header;
     private volatile List<Member> members = List.of();
     private final UnaryOperator<NettyServerBuilder> settings;
-    private final int port;
+    private final int port = FreePorts.find(1).get(0);
     private Server server;
 
     public ScriptedNode(String id) {
@@ -75,8 +77,7 @@ public final class ScriptedNode implements AutoCloseable {
     public ScriptedNode(String id, UnaryOperator<NettyServerBuilder> settings) {
         this.id = id;
         this.settings = settings;
-        this.server = start(0);
-        this.port = server.getPort();
+        this.server = start();
     }
 
     /** The address at which it listens. */
@@ -166,7 +167,8 @@ public final class ScriptedNode implements AutoCloseable {
 
     /** Listens again at the port it had. */
     public void restart() {
-        server = start(port);
+        ClosedPorts.awaitFree(port);
+        server = start();
     }
 
     @Override
@@ -174,9 +176,9 @@ public final class ScriptedNode implements AutoCloseable {
         stop();
     }
 
-    private Server start(int atPort) {
+    private Server start() {
         try {
-            return settings.apply(NettyServerBuilder.forAddress(new InetSocketAddress("localhost", atPort)))
+            return settings.apply(NettyServerBuilder.forAddress(new InetSocketAddress("localhost", port)))
                     .directExecutor()
                     .addService(new Registrations())
                     .addService(new Discoveries())

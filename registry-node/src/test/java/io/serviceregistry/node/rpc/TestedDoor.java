@@ -6,6 +6,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.node.auth.Auth;
+import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.BudgetConfig;
 import io.serviceregistry.node.config.ClusterConfig;
@@ -176,7 +177,7 @@ public final class TestedDoor implements AutoCloseable {
                 answers,
                 new CallThreads(Runnable::run, Runnable::run));
         peers = new PeerServer(
-                loopback("cluster.members[0].peer", 0),
+                loopback("cluster.members[0].peer", FreePorts.find(1).get(0)),
                 List.of(new PeerGrpcService(
                         CLUSTER,
                         consensus,

@@ -15,8 +15,9 @@ public final class HangUps implements AutoCloseable {
     private final AtomicInteger dials = new AtomicInteger();
     private final Thread taker = new Thread(this::take, "hang-ups");
 
-    /** Listens on a port of the loopback. */
+    /** Listens on a port of the loopback, as soon as the node has let go of it. */
     public HangUps(int port) throws IOException {
+        ClosedPorts.awaitFree(port);
         listener.setReuseAddress(true);
         listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         taker.setDaemon(true);
