@@ -13,9 +13,11 @@ import io.grpc.ServerCall.Listener;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
 import io.serviceregistry.node.door.AnswerAllowance;
 import io.serviceregistry.node.door.AnswerAllowance.Claim;
 import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.door.TooManyAnswersException;
 import io.serviceregistry.node.door.UntakenBytes;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the answers of single calls their places in the room or in the allowance of their connection, from when they are sent until their
  * calls have ended: gRPC copies a whole answer into buffers, and keeps it there until its caller takes it. Streams in which the caller goes
- * on asking are {@link StreamedAnswers}. To be added to a server as both, interceptor and tracer.
+ * on asking are {@link StreamedAnswers}. A watch sends only what its caller takes, and counts here once it is given up: its error waits
+ * behind what was not taken, while another watch has its place. To be added to a server as both, interceptor and tracer.
  */
 final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerInterceptor {
     /** What a call is ended by: the server resets the stream of one whose context has run out of time, and of no other. */
@@ -56,10 +59,9 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
             StreamedAnswers<Q, R> stream = new StreamedAnswers<>(call, room, () -> cut(context));
             return stream.around(next.startCall(stream, headers));
         }
-        if (!call.getMethodDescriptor().getType().serverSendsOneMessage()) {
-            return next.startCall(call, headers);
-        }
-        Answering<Q, R> answering = new Answering<>(call, CALL.get());
+        Holding<Q, R> answering = call.getMethodDescriptor().getType().serverSendsOneMessage()
+                ? new Answering<>(call, CALL.get())
+                : new Streaming<>(call, CALL.get());
         return new SimpleForwardingServerCallListener<>(next.startCall(answering, headers)) {
             @Override
             public void onComplete() {
@@ -94,14 +96,15 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
         call.cancel(new TimeoutException("the answer was not taken"));
     }
 
-    private final class Answering<Q, R> extends SimpleForwardingServerCall<Q, R> {
-        private final CancellableContext context;
-        private @Nullable Claim claim;
-        private boolean ended;
+    private static int bytes(Object message) {
+        return message instanceof ByteString encoded
+                ? encoded.size()
+                : message instanceof MessageLite lite ? lite.getSerializedSize() : 0;
+    }
 
+    private final class Answering<Q, R> extends Holding<Q, R> {
         Answering(ServerCall<Q, R> call, CancellableContext context) {
-            super(call);
-            this.context = context;
+            super(call, context);
         }
 
         /** Throws {@code TooManyAnswersException} before anything is sent. */
@@ -109,12 +112,54 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
         public void sendMessage(R message) {
             int bytes = bytes(message);
             if (bytes > AnswerAllowance.TINY_BYTES) {
-                hold(allowanceOf(this).claim(bytes, AnswerRoom.SMALL_BYTES, room, () -> cut(context)));
+                hold(bytes);
             }
             super.sendMessage(message);
         }
+    }
 
-        private void hold(Claim taken) {
+    private final class Streaming<Q, R> extends Holding<Q, R> {
+        /** What waits before the last message of a stream that is not ready, at most: gRPC's default threshold. */
+        private static final int BEFORE_LAST_BYTES = 32 << 10;
+
+        private volatile int lastBytes;
+
+        Streaming(ServerCall<Q, R> call, CancellableContext context) {
+            super(call, context);
+        }
+
+        @Override
+        public void sendMessage(R message) {
+            lastBytes = bytes(message);
+            super.sendMessage(message);
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (!status.isOk() && lastBytes > 0 && !isCancelled() && !isReady()) {
+                try {
+                    hold(BEFORE_LAST_BYTES + lastBytes);
+                } catch (TooManyAnswersException e) {
+                    cut(context);
+                }
+            }
+            super.close(status, trailers);
+        }
+    }
+
+    /** A call that makes one claim at most, and has it until it has ended. */
+    private abstract class Holding<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        final CancellableContext context;
+        private @Nullable Claim claim;
+        private boolean ended;
+
+        Holding(ServerCall<Q, R> call, CancellableContext context) {
+            super(call);
+            this.context = context;
+        }
+
+        void hold(int bytes) {
+            Claim taken = allowanceOf(this).claim(bytes, AnswerRoom.SMALL_BYTES, room, () -> cut(context));
             synchronized (this) {
                 if (!ended) {
                     claim = taken;
@@ -133,12 +178,6 @@ final class RoomForAnswers extends ServerStreamTracer.Factory implements ServerI
             if (held != null) {
                 leave.accept(held);
             }
-        }
-
-        private int bytes(R message) {
-            return message instanceof ByteString encoded
-                    ? encoded.size()
-                    : message instanceof MessageLite lite ? lite.getSerializedSize() : 0;
         }
     }
 }

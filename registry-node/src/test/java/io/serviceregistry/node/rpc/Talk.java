@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A stream both ways, whose caller takes an answer only when the test says so. */
+/** A stream whose caller takes an answer only when the test says so. */
 final class Talk<Q, R> {
     private static final int PATIENCE_SECONDS = 30;
 
@@ -41,6 +41,11 @@ final class Talk<Q, R> {
         for (int i = 0; i < times; i++) {
             call.sendMessage(request);
         }
+        return this;
+    }
+
+    Talk<Q, R> finish() {
+        call.halfClose();
         return this;
     }
 

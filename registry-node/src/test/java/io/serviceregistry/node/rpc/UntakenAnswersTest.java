@@ -18,8 +18,11 @@ import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.proto.v1.WatchResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +38,9 @@ class UntakenAnswersTest {
     private static final String MUCH = "x".repeat(8_000);
     private static final long ANSWER_BYTES = (long) INSTANCES * MUCH.length();
 
+    /** Watches, of which each counts 40 KiB. */
+    private static final int MORE_THAN_THE_ALLOWANCE = 30;
+
     private TestedDoor door;
     private ManagedChannel channel;
 
@@ -44,7 +50,8 @@ class UntakenAnswersTest {
         channel = NettyChannelBuilder.forAddress(
                         TestedDoor.loopback("", door.server.port()).address())
                 .usePlaintext()
-                .flowControlWindow(1 << 16) // else a caller takes a mebibyte before he is asked
+                .flowControlWindow(
+                        1 << 12) // else a caller takes a mebibyte before he is asked; less than a part of a watch
                 .build();
         for (int i = 0; i < INSTANCES; i++) {
             var unused = door.registration()
@@ -94,6 +101,45 @@ class UntakenAnswersTest {
                 .succeedsWithin(Duration.ofSeconds(20))
                 .satisfies(end -> assertThat(end.isOk()).isFalse());
         await().untilAsserted(() -> assertThat(door.answers.taken()).isZero());
+    }
+
+    @Test
+    void watchesThatWereGivenUpCountAndAreCut() throws Exception {
+        Talk<WatchRequest, WatchResponse> first = givenUpWatch();
+        Talk<WatchRequest, WatchResponse> last = first;
+        for (int i = 0; i < MORE_THAN_THE_ALLOWANCE; i++) {
+            last = givenUpWatch();
+        }
+        await().untilAsserted(() -> assertThat(door.answers.taken()).isPositive());
+
+        door.clock.jump(Duration.ofSeconds(60));
+        door.answers.tick();
+        await().untilAsserted(() -> assertThat(door.answers.taken()).isZero());
+        assertThat(last.awaitEnd()).isEqualTo(Status.Code.CANCELLED);
+        assertThat(first.awaitEnd()).as("within the allowance").isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    }
+
+    @Test
+    void aWatchThatIsGivenUpAndFindsNoRoomIsCutAtOnce() throws Exception {
+        door.answers.take(TestedDoor.ANSWER_BYTES, () -> {});
+        for (int i = 0; i < MORE_THAN_THE_ALLOWANCE; i++) {
+            var unused = givenUpWatch();
+        }
+
+        assertThat(givenUpWatch().awaitEnd()).isEqualTo(Status.Code.CANCELLED);
+    }
+
+    private Talk<WatchRequest, WatchResponse> givenUpWatch() {
+        long cutBefore = door.hub.counts().cut();
+        Talk<WatchRequest, WatchResponse> deaf = new Talk<>(
+                        channel, DiscoveryServiceGrpc.getWatchMethod(), CallOptions.DEFAULT)
+                .say(WatchRequest.getDefaultInstance(), 1)
+                .finish();
+        await().pollInterval(Duration.ofMillis(10)).untilAsserted(() -> {
+            IntStream.range(0, 60).forEach(second -> door.hub.tick());
+            assertThat(door.hub.counts().cut()).isGreaterThan(cutBefore);
+        });
+        return deaf;
     }
 
     /** Asks, and takes nothing until it is asked for the end. */
