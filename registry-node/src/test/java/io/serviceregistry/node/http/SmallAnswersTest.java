@@ -6,20 +6,12 @@ import static org.awaitility.Awaitility.await;
 import com.linecorp.armeria.client.BlockingWebClient;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.WebClient;
-import com.linecorp.armeria.common.HttpData;
-import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.MediaType;
 import io.serviceregistry.node.door.AnswerRoom;
-import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.door.FrozenReader;
-import io.serviceregistry.node.rpc.TestedDoor;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.time.Duration;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Many small answers on one connection of HTTP/2. */
 class SmallAnswersTest {
@@ -33,26 +25,9 @@ class SmallAnswersTest {
 
     private final ManualClock clock = new ManualClock();
     private final AnswerRoom room = new AnswerRoom(ROOM_BYTES, clock);
-    private final HttpServer server = new HttpServer(
-            TestedDoor.loopback("cluster.members[0].http", 0),
-            List.of(
-                    new PacedAnswers(room),
-                    builder -> builder.service(
-                            "/small",
-                            (ctx, request) -> HttpResponse.of(
-                                    HttpStatus.OK, MediaType.OCTET_STREAM, HttpData.wrap(new byte[ANSWER_BYTES])))),
-            HttpDoor.LIMITS,
-            CallObserver.NONE);
 
-    @BeforeEach
-    void start() throws Exception {
-        server.start();
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        server.close(Duration.ZERO);
-    }
+    @RegisterExtension
+    private final PacedHttpServer server = new PacedHttpServer(room, "/small", ANSWER_BYTES);
 
     @Test
     void beyondTheAllowanceUntakenOnesHavePlacesAndAreCut() throws Exception {
