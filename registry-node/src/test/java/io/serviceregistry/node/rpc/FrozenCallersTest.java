@@ -15,14 +15,10 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.FrozenReader;
-import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualClock;
-import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Callers who ask for much and freeze: not even the end of their calls is taken. */
 class FrozenCallersTest {
@@ -41,23 +37,9 @@ class FrozenCallersTest {
                 caller.onCompleted();
             }))
             .build();
-    private final GrpcServer server = new GrpcServer(
-            TestedDoor.loopback("cluster.members[0].grpc", 0),
-            List.of(answers),
-            TestedDoor.LIMITS,
-            Gates.open(new ManualReadiness()),
-            room,
-            new CallThreads(Runnable::run, Runnable::run));
 
-    @BeforeEach
-    void start() throws Exception {
-        server.start();
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        server.close(Duration.ofSeconds(5));
-    }
+    @RegisterExtension
+    private final PacedGrpcServer server = new PacedGrpcServer(room, answers);
 
     @Test
     void theyDoNotKeepTheirAnswers() throws Exception {

@@ -24,9 +24,7 @@ import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.FrozenReader;
-import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualClock;
-import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Many small answers on one connection. A request names the size of its answer; an empty one gets {@link #SMALL}. */
 @SuppressWarnings("NullAway.Init") // set before each test
@@ -58,18 +57,14 @@ class SmallAnswersTest {
             .addMethod(WRITE, ServerCalls.asyncUnaryCall(this::write))
             .addMethod(TALK, ServerCalls.asyncBidiStreamingCall(this::talk))
             .build();
-    private final GrpcServer server = new GrpcServer(
-            TestedDoor.loopback("cluster.members[0].grpc", 0),
-            List.of(answers),
-            TestedDoor.LIMITS,
-            Gates.open(new ManualReadiness()),
-            room,
-            new CallThreads(Runnable::run, Runnable::run));
+
+    @RegisterExtension
+    private final PacedGrpcServer server = new PacedGrpcServer(room, answers);
+
     private ManagedChannel channel;
 
     @BeforeEach
-    void start() throws Exception {
-        server.start();
+    void connect() {
         channel = NettyChannelBuilder.forAddress(
                         TestedDoor.loopback("", server.port()).address())
                 .usePlaintext()
@@ -78,9 +73,8 @@ class SmallAnswersTest {
     }
 
     @AfterEach
-    void stop() throws Exception {
+    void disconnect() {
         channel.shutdownNow();
-        server.close(Duration.ofSeconds(5));
     }
 
     @Test

@@ -1,0 +1,40 @@
+package io.serviceregistry.node.rpc;
+
+import io.grpc.BindableService;
+import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.testkit.Gates;
+import io.serviceregistry.node.testkit.ManualReadiness;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** A gRPC server on loopback for the time of one test. It has one service, whose answers count in the test's room. */
+final class PacedGrpcServer implements BeforeEachCallback, AfterEachCallback {
+    private final GrpcServer server;
+
+    PacedGrpcServer(AnswerRoom room, BindableService service) {
+        server = new GrpcServer(
+                TestedDoor.loopback("cluster.members[0].grpc", 0),
+                List.of(service),
+                TestedDoor.LIMITS,
+                Gates.open(new ManualReadiness()),
+                room,
+                new CallThreads(Runnable::run, Runnable::run));
+    }
+
+    int port() {
+        return server.port();
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext test) throws Exception {
+        server.start();
+    }
+
+    @Override
+    public void afterEach(ExtensionContext test) throws InterruptedException {
+        server.close(Duration.ofSeconds(5));
+    }
+}
