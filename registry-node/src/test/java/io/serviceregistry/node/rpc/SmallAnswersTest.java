@@ -15,7 +15,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
@@ -65,11 +64,7 @@ class SmallAnswersTest {
 
     @BeforeEach
     void connect() {
-        channel = NettyChannelBuilder.forAddress(
-                        TestedDoor.loopback("", server.port()).address())
-                .usePlaintext()
-                .flowControlWindow(16 << 10) // so that an answer waits at the node until it is asked for
-                .build();
+        channel = NarrowChannel.to(server.port(), 16 << 10); // less than an answer
     }
 
     @AfterEach

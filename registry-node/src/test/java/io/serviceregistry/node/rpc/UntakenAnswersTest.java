@@ -9,7 +9,6 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -47,12 +46,7 @@ class UntakenAnswersTest {
     @BeforeEach
     void open() throws Exception {
         door = TestedDoor.open();
-        channel = NettyChannelBuilder.forAddress(
-                        TestedDoor.loopback("", door.server.port()).address())
-                .usePlaintext()
-                .flowControlWindow(
-                        1 << 12) // else a caller takes a mebibyte before he is asked; less than a part of a watch
-                .build();
+        channel = NarrowChannel.to(door.server.port(), 1 << 12); // less than a part of a watch
         for (int i = 0; i < INSTANCES; i++) {
             var unused = door.registration()
                     .register(RegisterRequest.newBuilder()

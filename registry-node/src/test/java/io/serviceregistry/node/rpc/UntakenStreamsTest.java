@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
@@ -41,11 +40,7 @@ class UntakenStreamsTest {
     @BeforeEach
     void open() throws Exception {
         door = TestedDoor.open();
-        channel = NettyChannelBuilder.forAddress(
-                        TestedDoor.loopback("", door.server.port()).address())
-                .usePlaintext()
-                .flowControlWindow(1 << 16) // else a caller takes a mebibyte before he is asked
-                .build();
+        channel = NarrowChannel.to(door.server.port(), 1 << 16);
     }
 
     @AfterEach
