@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.serviceregistry.client.internal.lease.LeaseHolder;
 import io.serviceregistry.client.internal.lease.LeaseKeeper;
 import io.serviceregistry.client.testkit.ManualScheduler;
+import io.serviceregistry.client.testkit.RecordingHolder;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.Seeds;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -40,7 +39,7 @@ class GrpcRenewalStreamsTest {
     private final GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (from, header) -> {});
     private final LeaseKeeper keeper =
             new LeaseKeeper(scheduler, streams, () -> ring, new SplittableRandom(Seeds.seed()));
-    private final RecordingHolder holder = new RecordingHolder();
+    private final RecordingHolder holder = new RecordingHolder(scheduler);
 
     @BeforeEach
     void connect() {
@@ -94,23 +93,5 @@ class GrpcRenewalStreamsTest {
             scheduler.drain();
             assertion.run();
         });
-    }
-
-    private static final class RecordingHolder implements LeaseHolder {
-        final List<Long> renewed = new ArrayList<>();
-
-        @Override
-        public void renewed(long leaseId, boolean recovered) {
-            renewed.add(leaseId);
-        }
-
-        @Override
-        public void unanswered(long leaseId, long lastRenewedNanos) {}
-
-        @Override
-        public void replaced(long leaseId) {}
-
-        @Override
-        public void unknown(long leaseId) {}
     }
 }

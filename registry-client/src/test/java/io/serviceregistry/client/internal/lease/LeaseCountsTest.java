@@ -12,6 +12,7 @@ import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.News;
 import io.serviceregistry.client.testkit.ManualScheduler;
+import io.serviceregistry.client.testkit.RecordingHolder;
 import io.serviceregistry.client.testkit.Seeds;
 import io.serviceregistry.client.testkit.SimCalls;
 import io.serviceregistry.client.testkit.SimStreams;
@@ -52,7 +53,8 @@ class LeaseCountsTest {
         assertThat(leases()).isEqualTo(new Leases(0, 0, 0, 0, 0, 0, 0, 0));
         long ttlNanos = Duration.ofSeconds(9).toNanos();
         for (long leaseId = 1; leaseId <= 3; leaseId++) {
-            keeper.keep(leaseId, ttlNanos, scheduler.nowNanos() - ttlNanos, new IndifferentHolder()); // due at once
+            keeper.keep(
+                    leaseId, ttlNanos, scheduler.nowNanos() - ttlNanos, new RecordingHolder(scheduler)); // due at once
         }
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(streams.sent()).hasSize(1);
@@ -136,19 +138,5 @@ class LeaseCountsTest {
 
     private Registrations registrations() {
         return keeper.counts().registrations(0, 0, 0);
-    }
-
-    private static final class IndifferentHolder implements LeaseHolder {
-        @Override
-        public void renewed(long leaseId, boolean recovered) {}
-
-        @Override
-        public void unanswered(long leaseId, long lastRenewedNanos) {}
-
-        @Override
-        public void replaced(long leaseId) {}
-
-        @Override
-        public void unknown(long leaseId) {}
     }
 }

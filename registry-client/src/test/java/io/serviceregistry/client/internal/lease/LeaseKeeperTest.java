@@ -4,17 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.testkit.ManualScheduler;
+import io.serviceregistry.client.testkit.RecordingHolder;
 import io.serviceregistry.client.testkit.Seeds;
 import io.serviceregistry.client.testkit.SimStreams;
 import io.serviceregistry.client.testkit.SimStreams.Mood;
 import io.serviceregistry.client.testkit.SimStreams.Sent;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -31,7 +29,7 @@ class LeaseKeeperTest {
     private List<String> ring = List.of("a", "b", "c");
     private final LeaseKeeper keeper =
             new LeaseKeeper(scheduler, nodes, () -> ring, new SplittableRandom(Seeds.seed()));
-    private final RecordingHolder holder = new RecordingHolder();
+    private final RecordingHolder holder = new RecordingHolder(scheduler);
 
     LeaseKeeperTest() {
         nodes.deliverTo(keeper);
@@ -321,43 +319,6 @@ class LeaseKeeperTest {
                     nodes.sent().get(i).atNanos() - nodes.sent().get(i - 1).atNanos()));
         }
         return gaps;
-    }
-
-    private final class RecordingHolder implements LeaseHolder {
-        final Set<Long> recovered = new HashSet<>();
-        final List<Long> replaced = new ArrayList<>();
-        final List<Long> unknown = new ArrayList<>();
-        final Map<Long, Long> renewedAt = new HashMap<>();
-        int renewals;
-        int silences;
-
-        long renewedAt(long leaseId) {
-            return renewedAt.getOrDefault(leaseId, Long.MIN_VALUE);
-        }
-
-        @Override
-        public void renewed(long leaseId, boolean wasLapsed) {
-            renewals++;
-            renewedAt.put(leaseId, scheduler.nowNanos());
-            if (wasLapsed) {
-                recovered.add(leaseId);
-            }
-        }
-
-        @Override
-        public void unanswered(long leaseId, long lastRenewedNanos) {
-            silences++;
-        }
-
-        @Override
-        public void replaced(long leaseId) {
-            replaced.add(leaseId);
-        }
-
-        @Override
-        public void unknown(long leaseId) {
-            unknown.add(leaseId);
-        }
     }
 
     private static final class ThrowingHolder implements LeaseHolder {

@@ -1,0 +1,57 @@
+package io.serviceregistry.client.testkit;
+
+import io.serviceregistry.client.internal.lease.LeaseHolder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Notes what it hears of its leases, and does nothing about it. Confined to the thread that drives the scheduler. */
+public final class RecordingHolder implements LeaseHolder {
+    /** A lease id for each renewal, in their order. */
+    public final List<Long> renewed = new ArrayList<>();
+
+    public final Set<Long> recovered = new HashSet<>();
+    public final List<Long> replaced = new ArrayList<>();
+    public final List<Long> unknown = new ArrayList<>();
+    public final Map<Long, Long> renewedAt = new HashMap<>();
+    public int renewals;
+    public int silences;
+
+    private final ManualScheduler scheduler;
+
+    public RecordingHolder(ManualScheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    public long renewedAt(long leaseId) {
+        return renewedAt.getOrDefault(leaseId, Long.MIN_VALUE);
+    }
+
+    @Override
+    public void renewed(long leaseId, boolean wasLapsed) {
+        renewals++;
+        renewed.add(leaseId);
+        renewedAt.put(leaseId, scheduler.nowNanos());
+        if (wasLapsed) {
+            recovered.add(leaseId);
+        }
+    }
+
+    @Override
+    public void unanswered(long leaseId, long lastRenewedNanos) {
+        silences++;
+    }
+
+    @Override
+    public void replaced(long leaseId) {
+        replaced.add(leaseId);
+    }
+
+    @Override
+    public void unknown(long leaseId) {
+        unknown.add(leaseId);
+    }
+}
