@@ -1,0 +1,54 @@
+package io.serviceregistry.node.config;
+
+import static io.serviceregistry.node.config.ConfigTexts.LEAST;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** From a file to its text: encodings, and a file that cannot be read. */
+class ConfigFileReadingTest {
+    static Stream<Arguments> encodings() {
+        return Stream.of(
+                Arguments.of("\uFEFF", StandardCharsets.UTF_8),
+                Arguments.of("\uFEFF", StandardCharsets.UTF_16LE),
+                Arguments.of("\uFEFF", StandardCharsets.UTF_16BE));
+    }
+
+    @ParameterizedTest
+    @MethodSource("encodings")
+    void filesThatWindowsEditorsSaveAreRead(String mark, Charset charset, @TempDir Path directory) throws IOException {
+        String yaml = mark + ("# f\u00fcr Z\u00fcrich\n" + LEAST).replace("\n", "\r\n");
+        Path file = Files.writeString(directory.resolve("node.yaml"), yaml, charset);
+        assertThat(NodeConfigLoader.load(file, Map.of())).isEqualTo(NodeConfigLoader.parse(LEAST, Map.of()));
+    }
+
+    @Test
+    void aFileInAnotherEncodingIsToldWithItsLine(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("node.yaml");
+        Files.writeString(file, LEAST + "# f\u00fcr Z\u00fcrich", Charset.forName("windows-1252"));
+        assertThatThrownBy(() -> NodeConfigLoader.load(file, Map.of()))
+                .hasMessage(file + ": line 8 is not UTF-8 (expected: a file saved as UTF-8)");
+        Files.writeString(file, LEAST, StandardCharsets.UTF_16LE);
+        assertThatThrownBy(() -> NodeConfigLoader.load(file, Map.of()))
+                .hasMessage(file + ": line 1 is not UTF-8 (expected: a file saved as UTF-8)");
+    }
+
+    @Test
+    void unreadableFileIsNamed() {
+        assertThatThrownBy(() -> NodeConfigLoader.load(Path.of("no-such.yaml"), Map.of()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageStartingWith("no-such.yaml: cannot be read");
+    }
+}

@@ -1,0 +1,17 @@
+package io.serviceregistry.node.config;
+
+/** YAML that tests of the loader start from. */
+final class ConfigTexts {
+    /** The required keys alone. Tests append to its last section, and expect what they append in line 8. */
+    static final String LEAST = """
+            cluster:
+              id: local
+              members:
+                - {id: n1, grpc: "127.0.0.1:7401", peer: "127.0.0.1:7701", raft: "127.0.0.1:7601"}
+            node:
+              id: n1
+              data-dir: data/n1
+            """;
+
+    private ConfigTexts() {}
+}
