@@ -76,11 +76,6 @@ public final class LeaseLife {
         next(callNanos);
     }
 
-    /** Whether the holder was late since the last count: until the next one, that excuses unheard lapses. */
-    public synchronized boolean wasLate() {
-        return wasLate;
-    }
-
     /** A node said how often the lease has lapsed so far. */
     public synchronized void counted(long lapses, long answeredNanos) {
         boolean late = wasLate || !keptTrying(answeredNanos);

@@ -162,8 +162,8 @@ final class LateHolders {
         private final InstanceKey key;
         private final long leaseId;
         private final LeaseLife life;
-        /** An answer has been lost since the lapses were last counted. */
-        private volatile boolean inDoubt;
+        /** When the newest renewal was sent. */
+        private volatile long lastCallNanos;
 
         private Holder(InstanceKey key, long leaseId, LeaseLife life) {
             this.key = key;
@@ -175,14 +175,14 @@ final class LateHolders {
             int first = random.nextInt(nodes.size());
             int second = (first + 1 + random.nextInt(nodes.size() - 1)) % nodes.size();
             long callNanos = System.nanoTime();
+            lastCallNanos = callNanos;
             CompletableFuture<Heard> one = ask(nodes.get(first), callNanos);
             CompletableFuture<Heard> other = ask(nodes.get(second), callNanos);
             // Both answers: whichever was logged first has seen a lapse, whichever comes back first.
             var unused = one.thenAcceptBoth(other, (left, right) -> {
                 judge(callNanos, List.of(left, right));
-                inDoubt |= !left.isAnswer() || !right.isAnswer();
-                if ((inDoubt || life.wasLate()) && (left.isAnswer() || right.isAnswer())) {
-                    count(nodes.get(left.isAnswer() ? first : second));
+                if (left.isAnswer() || right.isAnswer()) {
+                    count(nodes.get(left.isAnswer() ? first : second), callNanos);
                 }
             });
             unused = patiently(one)
@@ -234,16 +234,17 @@ final class LateHolders {
                     .ifPresent(answer -> life.lapsed(callNanos, answer.atNanos(), "gone"));
         }
 
-        /** At once, so that having been late in one fault excuses no lapse in the next. */
-        private void count(NodeCalls node) {
+        /** After every answer, so that being late once excuses no lapse of another time. */
+        private void count(NodeCalls node, long callNanos) {
             GetInstanceRequest request = GetInstanceRequest.newBuilder()
                     .setKey(key)
                     .setRead(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_LINEARIZABLE))
                     .build();
             var unused = node.call(DiscoveryServiceGrpc.getGetInstanceMethod(), request, ANSWER)
                     .thenAccept(answer -> {
-                        inDoubt = false;
-                        life.counted(answer.getInstance().getLapses(), System.nanoTime());
+                        if (lastCallNanos == callNanos) { // else the next renewal may tell of a lapse in this count
+                            life.counted(answer.getInstance().getLapses(), System.nanoTime());
+                        }
                     });
         }
 
