@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>Whoever is cut gives way at once, but his answer is there until his call has ended, which takes seconds when he has frozen. What is so
  * on its way out has as much room again; when that is full, new answers are refused.
  *
- * <p>Watches and backups have no place here: they send when their readers take. Answers to the requests of a stream have places
+ * <p>Watches and backups send when their readers take, and have places only once they are given up. Answers to the requests of a stream have places
  * until they are taken.
  */
 public final class AnswerRoom {

@@ -316,6 +316,10 @@ public final class Subscription {
     private void finish(RuntimeException cause) {
         if (ended.compareAndSet(false, true)) {
             onEnd.accept(this); // first: its place is free whatever becomes of the last word
+            // The call of a reader that is stalled lives on, and must hold on to no old state.
+            snapshot = null;
+            changes = null;
+            replacement = null;
             if (cause instanceof WatchTooSlowException) {
                 counts.countCut();
             }

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
@@ -16,6 +17,7 @@ import io.serviceregistry.node.watch.WatchContent.Changes;
 import io.serviceregistry.node.watch.WatchContent.Resync.Reason;
 import io.serviceregistry.node.watch.WatchContent.Snapshot;
 import io.serviceregistry.node.watch.WatchContent.Synced;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -80,6 +82,24 @@ class WatchHubTest {
         outlet.ready = true;
         tick(Subscriptions.TURNS);
         assertThat(outlet.sent.get(outlet.sent.size() - 1)).isInstanceOf(Bookmark.class);
+    }
+
+    @Test
+    void aWatchThatWasGivenUpHoldsOnToNoStateThoughItsCallLivesOn() {
+        outlet.ready = false;
+        CatalogView old = view();
+        WeakReference<CatalogView> state = new WeakReference<>(old);
+        Subscription ofTheCall =
+                hub.watch(new WatchStart(old, Optional.empty(), newest -> Optional.empty()), PAYMENTS, outlet);
+        old = null;
+
+        tick(Subscription.STALLED_TICKS);
+
+        await().untilAsserted(() -> {
+            System.gc();
+            assertThat(state.get()).isNull();
+        });
+        ofTheCall.cancel(); // the call has held it until here
     }
 
     @Test
