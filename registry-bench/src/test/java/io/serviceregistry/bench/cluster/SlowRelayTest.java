@@ -75,10 +75,8 @@ class SlowRelayTest {
 
     @Test
     void whoWantsToReachNobodyIsTold() throws IOException {
-        InetSocketAddress nobody;
-        try (ServerSocket server = server()) {
-            nobody = (InetSocketAddress) server.getLocalSocketAddress();
-        }
+        InetSocketAddress nobody = new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), FreePorts.find(1).get(0));
         try (SlowRelay relay = relay()) {
             InetSocketAddress at = relay.relay(anyPort(), nobody);
             try (Socket near = new Socket(at.getAddress(), at.getPort());

@@ -14,6 +14,7 @@ import io.serviceregistry.node.http.HttpServer;
 import io.serviceregistry.node.raft.RaftSettings;
 import io.serviceregistry.node.raft.RaftSurroundings;
 import io.serviceregistry.node.raft.RatisNode;
+import io.serviceregistry.node.testkit.ClosedPorts;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -248,6 +249,8 @@ final class NodesInOneJvm implements AutoCloseable {
     }
 
     void start(String id) throws StartException {
+        int first = PORTS * ids.indexOf(id);
+        ports.subList(first, first + PORTS).forEach(ClosedPorts::awaitFree);
         running.put(id, launch(id));
     }
 

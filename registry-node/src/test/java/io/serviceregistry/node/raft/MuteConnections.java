@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.testkit.ClosedPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -16,18 +17,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class MuteConnections implements AutoCloseable {
     private final ServerSocket listener;
     private final List<Socket> taken = new CopyOnWriteArrayList<>();
+    private final Thread taker = new Thread(this::take, "mute");
 
     /** Listens on "127.0.0.1:port". */
     MuteConnections(String address) {
+        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        ClosedPorts.awaitFree(port);
         try {
             listener = new ServerSocket();
             listener.setReuseAddress(true);
-            listener.bind(new InetSocketAddress(
-                    "127.0.0.1", Integer.parseInt(address.substring(address.lastIndexOf(':') + 1))));
+            listener.bind(new InetSocketAddress("127.0.0.1", port));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Thread taker = new Thread(this::take, "mute");
         taker.setDaemon(true);
         taker.start();
     }
@@ -47,9 +49,13 @@ final class MuteConnections implements AutoCloseable {
         return taken.size();
     }
 
+    /** The port is free when this returns: the thread that waits for a connection is the one that closes it. */
     void stopListening() {
         try {
             listener.close();
+            taker.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
