@@ -71,7 +71,7 @@ public final class Registration implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw CallInterruption.of(false, e);
         }
-        return registeredOrThrow(state, " after " + timeout);
+        return registeredOrThrow(state, " after " + timeout.toMillis() + " ms");
     }
 
     /**

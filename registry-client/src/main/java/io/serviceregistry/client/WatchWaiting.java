@@ -38,7 +38,8 @@ final class WatchWaiting {
         }
         if (state instanceof WatchState.Connecting connecting) {
             throw Overdue.because(
-                    "the watch of " + watch.query().services() + " has heard of no state after " + timeout,
+                    "the watch of " + watch.query().services() + " has heard of no state after " + timeout.toMillis()
+                            + " ms",
                     connecting.cause());
         }
     }

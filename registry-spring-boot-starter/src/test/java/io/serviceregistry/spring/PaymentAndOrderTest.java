@@ -78,7 +78,7 @@ class PaymentAndOrderTest {
             String required = "serviceregistry.registration.required-within=100ms";
             assertThatThrownBy(() -> Applications.start(PaymentApplication.class, "payment", nobody, required))
                     .hasMessageContaining("serviceregistry.registration.required-within")
-                    .hasMessageContaining("is not registered after PT0.1S");
+                    .hasMessageContaining("is not registered after 100 ms");
         }
     }
 

@@ -114,9 +114,7 @@ final class Claim {
             registration.awaitRegistered(Duration.ZERO);
         } catch (RegistryException e) {
             words = String.valueOf(e.getMessage())
-                            .replace(
-                                    registration.spec().key() + " is not registered after " + Duration.ZERO,
-                                    "still registering")
+                            .replace(registration.spec().key() + " is not registered after 0 ms", "still registering")
                     + "; trying on";
         }
     }

@@ -292,6 +292,7 @@ class AgentClusterTest {
                         .contains("'status':'UP'", "'connected':false")
                         .containsPattern("'age_millis':\\d{5}"));
         assertThat(agent.call("GET /v1/services/unheard?wait=0s", "")).startsWith("503");
+        latecomer.awaitLog(": still registering: ");
         node = Node.start(config, new RecordingFaults());
         long started = System.nanoTime();
 
