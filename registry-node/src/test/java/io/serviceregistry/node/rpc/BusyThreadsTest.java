@@ -1,7 +1,6 @@
 package io.serviceregistry.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
@@ -13,7 +12,7 @@ import io.serviceregistry.node.connection.ConnectionRoom;
 import io.serviceregistry.node.connection.Limit;
 import io.serviceregistry.node.connection.PortLimits;
 import io.serviceregistry.node.connection.Rooms;
-import io.serviceregistry.node.connection.Seat;
+import io.serviceregistry.node.connection.UnfinishedBytes;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.Plaintext;
@@ -85,30 +84,24 @@ class BusyThreadsTest {
     @Test
     void messagesThatWaitForAThreadTakeNoMoreThanTheRoomAndGiveItBack() throws Exception {
         Talk<KeepAliveRequest, KeepAliveResponse> hasty = begun("identity");
-        renewals.execute(free::join);
+        occupy(renewals);
 
         hasty.say(LARGE, 8);
 
-        assertThat(hasty.awaitEnd()).isIn(Status.Code.CANCELLED, Status.Code.RESOURCE_EXHAUSTED);
-        assertThat(room.refusals().count(Limit.REQUEST_MEMORY)).isPositive();
+        assertResetForWantOfRoom(hasty);
         free.complete(true);
-        Seat other = room.enter(InetAddress.getLoopbackAddress()).orElseThrow();
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            boolean fits = other.hold(ROOM_BYTES);
-            other.release(ROOM_BYTES);
-            assertThat(fits).isTrue();
-        });
+        UnfinishedBytes.awaitNone(room);
     }
 
     @Test
     void aCompressedMessageCountsWithItsInflater() throws Exception {
         Talk<KeepAliveRequest, KeepAliveResponse> hasty = begun("gzip");
-        renewals.execute(free::join);
-        pool.execute(free::join);
+        occupy(renewals);
+        occupy(pool);
 
         hasty.say(SMALL, KeepAliveStream.MAX_OUTSTANDING - 1);
 
-        assertThat(hasty.awaitEnd()).isEqualTo(Status.Code.CANCELLED);
+        assertResetForWantOfRoom(hasty);
     }
 
     @Test
@@ -120,6 +113,25 @@ class BusyThreadsTest {
         }
 
         assertThat(room.refusals().count(Limit.REQUEST_MEMORY)).isZero();
+    }
+
+    /** Returns when the thread is taken: until then it may still be at a call, and gRPC gives it each further message of that call. */
+    private void occupy(ExecutorService thread) {
+        CompletableFuture<Boolean> taken = new CompletableFuture<>();
+        thread.execute(() -> {
+            taken.complete(true);
+            free.join();
+        });
+        assertThat(taken).succeedsWithin(Duration.ofSeconds(30));
+    }
+
+    /**
+     * A whole message without room ends as {@code CANCELLED}, a part of one as {@code RESOURCE_EXHAUSTED}. Either may be first, also for
+     * small messages: gRPC writes the length of a compressed one by itself ({@code MessageFramer.writeBufferChain}).
+     */
+    private void assertResetForWantOfRoom(Talk<?, ?> talk) throws Exception {
+        assertThat(talk.awaitEnd()).isIn(Status.Code.CANCELLED, Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(room.refusals().count(Limit.REQUEST_MEMORY)).isPositive();
     }
 
     private Talk<KeepAliveRequest, KeepAliveResponse> begun(String compression) throws InterruptedException {
