@@ -15,6 +15,7 @@ import io.serviceregistry.node.connection.ConnectionRoom;
 import io.serviceregistry.node.connection.Limit;
 import io.serviceregistry.node.connection.PortLimits;
 import io.serviceregistry.node.connection.Rooms;
+import io.serviceregistry.node.connection.UnfinishedBytes;
 import io.serviceregistry.node.testkit.Authority;
 import io.serviceregistry.node.testkit.NodeFiles;
 import io.serviceregistry.node.time.Clock;
@@ -117,6 +118,13 @@ final class LimitedNode implements AutoCloseable {
                 .answer();
     }
 
+    /** The same of a registration, with what follows its first headers. */
+    String post(String rest) throws IOException {
+        return dial(Port.HTTP)
+                .text("POST /register HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: close\r\n" + rest)
+                .answer();
+    }
+
     /** A call of gRPC, by a new connection. */
     void call(Port port, byte[] message, String compression) {
         call(nodes.port("n1", port), path(port), message, compression);
@@ -148,7 +156,7 @@ final class LimitedNode implements AutoCloseable {
         return room.refusals().count(limit);
     }
 
-    /** The test's connections end; good callers are served at all ports, and all seats come free. */
+    /** The test's connections end; good callers are served at all ports, and all seats and all room come free. */
     void assertServesOthers() throws IOException {
         await().pollDelay(Duration.ZERO).atMost(LONG).ignoreExceptions().untilAsserted(() -> {
             hangUp();
@@ -163,6 +171,7 @@ final class LimitedNode implements AutoCloseable {
                 .untilAsserted(() -> assertThat(rooms.all())
                         .extracting(ConnectionRoom::served)
                         .containsOnly(0));
+        UnfinishedBytes.awaitNone(rooms.clients());
         assertThat(nodes.faults()).isEmpty();
     }
 
