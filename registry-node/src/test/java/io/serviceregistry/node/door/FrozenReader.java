@@ -1,6 +1,7 @@
 package io.serviceregistry.node.door;
 
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -66,6 +67,17 @@ public final class FrozenReader implements AutoCloseable {
             frame(request, DATA, END_OF_STREAM, stream, new byte[5]);
         }
         return new FrozenReader(port, request.toByteArray());
+    }
+
+    /** Reads until so many answers of HTTP/2 have begun. That opens no window. */
+    public void awaitHeaders(int answers) throws IOException {
+        socket.setSoTimeout(30_000);
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        for (int begun = 0; begun < answers; ) {
+            int lengthAndType = in.readInt();
+            in.skipNBytes(5 + (lengthAndType >>> 8));
+            begun += (lengthAndType & 0xFF) == HEADERS ? 1 : 0;
+        }
     }
 
     private static ByteArrayOutputStream shutHttp2() {

@@ -32,8 +32,8 @@ class SmallAnswersTest {
     @Test
     void beyondTheAllowanceUntakenOnesHavePlacesAndAreCut() throws Exception {
         try (FrozenReader reader = FrozenReader.ofShutHttp2(server.port(), "/small", CALLS)) {
-            await().atMost(LONG)
-                    .untilAsserted(() -> assertThat(room.taken()).isEqualTo((CALLS - ALLOWED) * ANSWER_BYTES));
+            reader.awaitHeaders(CALLS); // an answer has its place before it begins
+            assertThat(room.taken()).isEqualTo((CALLS - ALLOWED) * ANSWER_BYTES);
 
             clock.advance(Duration.ofMinutes(1));
             room.tick();

@@ -133,6 +133,11 @@ class UntakenAnswersTest {
             IntStream.range(0, 60).forEach(second -> door.hub.tick());
             assertThat(door.hub.counts().cut()).isGreaterThan(cutBefore);
         });
+        // It is counted before it takes its place, maybe by the thread of the connection. That thread answers this
+        // afterwards.
+        var unused = DiscoveryServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(Duration.ofSeconds(30))
+                .discover(DiscoverRequest.newBuilder().setService("none").build());
         return deaf;
     }
 
