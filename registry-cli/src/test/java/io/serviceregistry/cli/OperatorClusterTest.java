@@ -4,6 +4,7 @@ import static io.serviceregistry.cli.RegistryctlScript.PORT_OFFSET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.cli.RegistryctlScript.Run;
+import io.serviceregistry.cli.testkit.PortOffsets;
 import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ class OperatorClusterTest {
         // What was registered outlives a stop of the whole cluster, and a start of all nodes at other addresses.
         assertThat(ctl.run("cluster", "down").exitCode()).isZero();
         assertThat(ctl.run("services").exitCode()).isEqualTo(4);
-        Run moved = ctl.run("cluster", "move", "--port-offset", Integer.toString(PORT_OFFSET + 10), "-o", "json");
+        Run moved = ctl.run("cluster", "move", "--port-offset", Integer.toString(PortOffsets.take()), "-o", "json");
         assertThat(moved.exitCode()).as(moved.toString()).isZero();
         assertThat(moved.json().get("members"))
                 .allMatch(member -> member.get("healthy").asBoolean());

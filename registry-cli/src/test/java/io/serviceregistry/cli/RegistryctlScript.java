@@ -2,6 +2,7 @@ package io.serviceregistry.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.cli.testkit.PortOffsets;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -17,8 +18,7 @@ import java.util.concurrent.TimeUnit;
  * better locale; it finds that folder by another name.
  */
 final class RegistryctlScript implements AutoCloseable {
-    /** Several builds on one machine do not meet; stays below the ports that systems hand out. */
-    static final int PORT_OFFSET = 10_000 + (int) (ProcessHandle.current().pid() % 1_000) * 10;
+    static final int PORT_OFFSET = PortOffsets.take();
 
     private static final String BEGIN = "ue=$'\\xc3\\xbc'\n";
 

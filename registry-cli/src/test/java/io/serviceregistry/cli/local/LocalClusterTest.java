@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.cli.testkit.ManualClock;
+import io.serviceregistry.cli.testkit.PortOffsets;
 import io.serviceregistry.cli.time.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real processes, but no nodes: the "Java" of this test only waits. */
 class LocalClusterTest {
 
-    private static final int PORT_OFFSET = freeOffset();
+    private static final int PORT_OFFSET = PortOffsets.take();
 
     private static final Optional<Supervision> NOT_SUPERVISED = Optional.empty();
 
@@ -165,24 +165,6 @@ class LocalClusterTest {
         assertThat(Patience.of(clock, Duration.ofMinutes(5), Duration.ofMillis(50))
                         .await(condition))
                 .isTrue();
-    }
-
-    /** Of this process alone, for other tests may run beside; below the ports that systems hand out. */
-    private static int freeOffset() {
-        int own = (int) (ProcessHandle.current().pid() % 45);
-        return IntStream.range(own, own + 8)
-                .map(each -> 2_000 + each * 400)
-                .filter(offset -> IntStream.of(7401, 7501, 7601, 7701).allMatch(port -> isFree(port + offset)))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     private LocalCluster cluster() {

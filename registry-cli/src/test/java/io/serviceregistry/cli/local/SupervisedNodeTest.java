@@ -3,6 +3,7 @@ package io.serviceregistry.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.cli.testkit.ManualClock;
+import io.serviceregistry.cli.testkit.PortOffsets;
 import io.serviceregistry.cli.time.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The supervisor as it is, real processes and signals; but no nodes: the "Java" of this test only waits, or ends. */
 class SupervisedNodeTest {
 
-    private static final int PORT_OFFSET = 21_000; // below the ports that systems hand out
+    private static final int PORT_OFFSET = PortOffsets.take();
 
     /** Without pauses. */
     private static final Supervision AT_ONCE = new Supervision(2, Duration.ofMinutes(5), Duration.ZERO, Duration.ZERO);
