@@ -157,6 +157,18 @@ class StatusMapperTest {
                 .isEqualTo(Outcome.NOT_APPLIED);
     }
 
+    /** The codes by which gRPC tells of a call that a node has reset for want of room. */
+    @ParameterizedTest
+    @EnumSource(names = {"CANCELLED", "RESOURCE_EXHAUSTED"})
+    void aCallThatWasResetIsRepeatedUnlessItCouldTakeEffectTwice(Status.Code code) {
+        AttemptFailure reset = new AttemptFailure(code.toStatus(), null, true);
+        for (CallKind kind : CallKind.values()) {
+            RegistryException error = StatusMapper.toException(reset, kind, "Register");
+            assertThat(error.isRetrySafe()).isEqualTo(kind != CallKind.SINGLE_WRITE);
+            assertThat(error.outcome()).isEqualTo(kind == CallKind.READ ? Outcome.NOT_APPLIED : Outcome.INDETERMINATE);
+        }
+    }
+
     @Test
     void anErrorThatSaysNothingOfItsOutcomeMayHaveBeenApplied() {
         RegistryException error =
