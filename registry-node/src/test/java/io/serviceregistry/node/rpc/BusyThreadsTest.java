@@ -8,6 +8,10 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.serviceregistry.node.connection.ConnectionRoom;
 import io.serviceregistry.node.connection.Limit;
 import io.serviceregistry.node.connection.PortLimits;
@@ -25,6 +29,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +54,7 @@ class BusyThreadsTest {
             .clients();
     private final ExecutorService renewals = Executors.newSingleThreadExecutor();
     private final ExecutorService pool = Executors.newSingleThreadExecutor();
+    private final EventLoopGroup sender = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final CompletableFuture<Boolean> free = new CompletableFuture<>();
     private TestedDoor door;
     private GrpcServer server;
@@ -67,6 +73,8 @@ class BusyThreadsTest {
         server.start();
         channel = NettyChannelBuilder.forAddress(
                         TestedDoor.loopback("", server.port()).address())
+                .eventLoopGroup(sender)
+                .channelType(NioSocketChannel.class)
                 .usePlaintext()
                 .build();
     }
@@ -79,6 +87,7 @@ class BusyThreadsTest {
         door.close();
         renewals.shutdownNow();
         pool.shutdownNow();
+        var unused = sender.shutdownGracefully(0, 5, TimeUnit.SECONDS);
     }
 
     @Test
@@ -88,7 +97,10 @@ class BusyThreadsTest {
 
         hasty.say(LARGE, 8);
 
-        assertResetForWantOfRoom(hasty);
+        assertThat(hasty.awaitEnd())
+                .as("as a whole message finds no room, or a part of one")
+                .isIn(Status.Code.CANCELLED, Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(room.refusals().count(Limit.REQUEST_MEMORY)).isPositive();
         free.complete(true);
         UnfinishedBytes.awaitNone(room);
     }
@@ -99,9 +111,10 @@ class BusyThreadsTest {
         occupy(renewals);
         occupy(pool);
 
-        hasty.say(SMALL, KeepAliveStream.MAX_OUTSTANDING - 1);
+        inOneFrame(() -> hasty.say(SMALL, KeepAliveStream.MAX_OUTSTANDING - 1));
 
-        assertResetForWantOfRoom(hasty);
+        assertThat(hasty.awaitEnd()).isEqualTo(Status.Code.CANCELLED);
+        assertThat(room.refusals().count(Limit.REQUEST_MEMORY)).isPositive();
     }
 
     @Test
@@ -126,12 +139,11 @@ class BusyThreadsTest {
     }
 
     /**
-     * A whole message without room ends as {@code CANCELLED}, a part of one as {@code RESOURCE_EXHAUSTED}. Either may be first, also for
-     * small messages: gRPC writes the length of a compressed one by itself ({@code MessageFramer.writeBufferChain}).
+     * gRPC queues the length of a compressed message by itself ({@code MessageFramer.writeBufferChain}), so a frame may end behind it. What
+     * the thread of the connection says itself leaves together, up to 128 such pieces ({@code WriteQueue.flush}).
      */
-    private void assertResetForWantOfRoom(Talk<?, ?> talk) throws Exception {
-        assertThat(talk.awaitEnd()).isIn(Status.Code.CANCELLED, Status.Code.RESOURCE_EXHAUSTED);
-        assertThat(room.refusals().count(Limit.REQUEST_MEMORY)).isPositive();
+    private void inOneFrame(Runnable saying) {
+        assertThat(sender.submit(saying)).succeedsWithin(Duration.ofSeconds(30));
     }
 
     private Talk<KeepAliveRequest, KeepAliveResponse> begun(String compression) throws InterruptedException {
