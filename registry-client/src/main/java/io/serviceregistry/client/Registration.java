@@ -53,7 +53,7 @@ public final class Registration implements AutoCloseable {
      *
      * @return the lease, and the revision at which it was registered: a read at that revision or later shows it
      * @throws UnavailableException if the timeout passed first. Its outcome is that of the wait: the instance may be registered by now, or
-     *     later, until this registration is closed
+     *     later
      * @throws AccessRefusedException at once, while the registry refuses the caller
      * @throws LeaseReplacedException if it is fenced
      * @throws RegistryException if the registry refused it for good: as the registry said
