@@ -22,6 +22,7 @@
   <modules>
     <module>registry-proto</module>
     <module>registry-checks</module>
+    <module>registry-testkit</module>
     <module>registry-node</module>
     <module>registry-client</module>
     <module>registry-client/examples</module>
@@ -201,6 +202,11 @@
       <dependency>
         <groupId>io.serviceregistry</groupId>
         <artifactId>registry-checks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.serviceregistry</groupId>
+        <artifactId>registry-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -434,12 +440,9 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.0</version>
           <configuration>
-            <showWarnings>true</showWarnings>
-            <showDeprecation>true</showDeprecation>
-            <compilerArgs>
-              <!-- try: a resource that is only closed is how scopes read; the rest is noise without a module path. -->
-              <arg>-Xlint:all,-processing,-serial,-try,-classfile</arg>
-            </compilerArgs>
+            <!-- The lint profile runs every check, as an error. -->
+            <showWarnings>false</showWarnings>
+            <proc>none</proc>
           </configuration>
         </plugin>
         <plugin>
@@ -459,6 +462,9 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.8.1</version>
+          <configuration>
+            <silent>true</silent>
+          </configuration>
           <executions>
             <!-- A module that names the three plugins jar, clean, dependency (in this order) gets target/dist/lib. -->
             <execution>
@@ -509,6 +515,9 @@
               <exclude>**/*ClusterTest.java</exclude>
             </excludes>
             <trimStackTrace>false</trimStackTrace>
+            <!-- Only failures and totals are printed. The rest is in target/surefire-reports. -->
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <printSummary>false</printSummary>
           </configuration>
         </plugin>
         <plugin>
@@ -523,6 +532,7 @@
             <forkCount>${cluster.test.forks}</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
           <executions>
             <execution>
@@ -557,8 +567,7 @@
           <executions>
             <execution>
               <id>check-format</id>
-              <!-- Before the long tests, and not when somebody only packages. -->
-              <phase>pre-integration-test</phase>
+              <phase>validate</phase>
               <goals>
                 <goal>check</goal>
               </goals>
@@ -664,16 +673,43 @@
         <module>registry-spring-boot-starter/boot4</module>
       </modules>
       <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- `mvn -B -Dlint test-compile`: format, dependency rules, javac warnings, Error Prone and NullAway. Every finding is an error. -->
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>lint</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- Error Prone's default errors, and no warnings. The next property promotes the warnings that indicate a bug. -->
+        <lint.error-prone>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true ${lint.promoted}</lint.error-prone>
+        <lint.promoted></lint.promoted>
+      </properties>
+      <build>
+        <!-- The compiler plugin does not notice changed arguments: in target/ it would find the classes up to date and check nothing. -->
+        <directory>${project.basedir}/target/lint</directory>
         <pluginManagement>
           <plugins>
             <plugin>
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.children="append">
+                <showWarnings>true</showWarnings>
+                <failOnWarning>true</failOnWarning>
+                <compilerArgs>
+                  <!-- try: a resource that is only closed marks a scope. The others are noise without a module path. -->
+                  <arg>-Xlint:all,-processing,-serial,-try,-classfile</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -688,6 +724,24 @@
                   </path>
                 </annotationProcessorPaths>
               </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>${lint.error-prone} -Xep:NullAway:ERROR</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>${lint.error-prone} -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
             </plugin>
           </plugins>
         </pluginManagement>
@@ -695,10 +749,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
           </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>

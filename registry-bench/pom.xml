@@ -30,6 +30,10 @@
       <artifactId>registry-proto</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.serviceregistry</groupId>
+      <artifactId>registry-testkit</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>

@@ -89,7 +89,7 @@
         <cluster.test.forks>1</cluster.test.forks>
       </properties>
     </profile>
-    <!-- What tests need, and what is checked: `mvn -Dquick` does without. -->
+    <!-- What tests need: `mvn -Dquick` does without. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -116,6 +116,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.serviceregistry</groupId>
+          <artifactId>registry-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.junit.jupiter</groupId>
           <artifactId>junit-jupiter</artifactId>
           <scope>test</scope>
@@ -136,6 +141,14 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>lint</name>
+        </property>
+      </activation>
       <build>
         <plugins>
           <plugin>

@@ -61,35 +61,86 @@
               </target>
             </configuration>
           </execution>
+          <!-- Only if its content changed: a newer file would rebuild the jar, and recompile every module that depends on it. -->
+          <execution>
+            <id>copy-descriptor</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy todir="${project.build.outputDirectory}/registry" overwrite="true">
+                  <fileset file="${project.build.directory}/descriptor/schema.binpb">
+                    <different targetdir="${project.build.outputDirectory}/registry"/>
+                  </fileset>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <!-- With the comments, which generated code does not have: for whoever describes the API at run time. -->
-        <configuration>
-          <outputDescriptorFile>${project.build.outputDirectory}/registry/schema.binpb</outputDescriptorFile>
-          <outputDescriptorIncludeSourceInfo>true</outputDescriptorIncludeSourceInfo>
-        </configuration>
         <executions>
           <execution>
+            <id>java</id>
             <goals>
               <goal>generate</goal>
             </goals>
           </execution>
+          <!--
+            The schema with its comments, for the API description that a node serves. An execution that writes a descriptor
+            is never incremental, so this one generates no code and writes outside target/classes.
+          -->
+          <execution>
+            <id>descriptor</id>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+            <configuration>
+              <javaEnabled>false</javaEnabled>
+              <binaryMavenPlugins combine.self="override"/>
+              <failOnMissingTargets>false</failOnMissingTargets>
+              <incrementalCompilation>false</incrementalCompilation>
+              <outputDescriptorFile>${project.build.directory}/descriptor/schema.binpb</outputDescriptorFile>
+              <outputDescriptorIncludeSourceInfo>true</outputDescriptorIncludeSourceInfo>
+            </configuration>
+          </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <!-- Generated code only: nobody would act on a finding here. -->
-        <configuration combine.self="override">
-          <compilerArgs>
-            <arg>-Xlint:none</arg>
-          </compilerArgs>
-          <proc>none</proc>
-        </configuration>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- All code here is generated: the lint build reuses the classes of the normal build and checks none of them. -->
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>lint</name>
+        </property>
+      </activation>
+      <build>
+        <directory>${project.basedir}/target</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.self="override"/>
+                  <showWarnings>false</showWarnings>
+                  <failOnWarning>false</failOnWarning>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -144,6 +144,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.serviceregistry</groupId>
+          <artifactId>registry-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.junit.jupiter</groupId>
           <artifactId>junit-jupiter</artifactId>
           <scope>test</scope>
