@@ -74,7 +74,7 @@ public final class NodeConfigLoader {
         if (!root.isObject()) {
             throw new ConfigException("the file", root, "sections such as cluster and node");
         }
-        root.fields().forEachRemaining(section -> readSection(section.getKey(), section.getValue()));
+        root.properties().forEach(section -> readSection(section.getKey(), section.getValue()));
         misreadNames.find(document);
     }
 
@@ -88,7 +88,7 @@ public final class NodeConfigLoader {
         if (!section.isObject()) {
             throw new ConfigException(name, section, "a section with keys of its own");
         }
-        section.fields().forEachRemaining(field -> readKey(name + "." + field.getKey(), field.getValue()));
+        section.properties().forEach(field -> readKey(name + "." + field.getKey(), field.getValue()));
     }
 
     private void readKey(String key, JsonNode value) {

@@ -21,8 +21,8 @@ class ExampleConfigsTest {
     void annotatedReferenceNamesEveryKeyWithItsDefault() throws IOException {
         JsonNode root = new YAMLMapper().readTree(Files.readString(EXAMPLES.resolve("node.yaml")));
         List<String> written = new ArrayList<>();
-        root.fields()
-                .forEachRemaining(section -> section.getValue().fields().forEachRemaining(field -> {
+        root.properties()
+                .forEach(section -> section.getValue().properties().forEach(field -> {
                     String key = section.getKey() + "." + field.getKey();
                     written.add(key);
                     if (!ConfigKeys.isRequired(key)) {
