@@ -499,25 +499,30 @@
             </execution>
           </executions>
         </plugin>
-        <!-- Surefire: everything without sockets. Failsafe: *ClusterTest, after packaging, so that dist/ is there. -->
+        <!-- Surefire runs the tests that need no node. Failsafe runs the others after packaging, when target/dist exists. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${test.jvm.args}</argLine>
+            <!-- Simulations allocate much and have one thread: the serial collector saves a third of their time. -->
+            <argLine>${test.jvm.args} -XX:+UseSerialGC -Xms1g</argLine>
             <forkCount>2</forkCount>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Simulation.java</include>
             </includes>
             <excludes>
+              <exclude>**/*SmokeTest.java</exclude>
               <exclude>**/*ClusterTest.java</exclude>
+              <exclude>**/*IntegrationTest.java</exclude>
             </excludes>
             <trimStackTrace>false</trimStackTrace>
             <!-- Only failures and totals are printed. The rest is in target/surefire-reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <printSummary>false</printSummary>
+            <statelessTestsetInfoReporter>
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
           </configuration>
         </plugin>
         <plugin>
@@ -527,7 +532,7 @@
           <configuration>
             <argLine>${test.jvm.args}</argLine>
             <includes>
-              <include>**/*ClusterTest.java</include>
+              <include>**/*SmokeTest.java</include>
             </includes>
             <forkCount>${cluster.test.forks}</forkCount>
             <reuseForks>true</reuseForks>
@@ -681,6 +686,41 @@
         </plugins>
       </build>
     </profile>
+    <!-- `mvn -B -Dcluster verify`: *ClusterTest and *IntegrationTest instead of the default tests. -Dgroups=TAG selects long ones. -->
+    <profile>
+      <id>cluster</id>
+      <activation>
+        <property>
+          <name>cluster</name>
+        </property>
+      </activation>
+      <properties>
+        <groups>!long-form &amp; !planted-faults</groups>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <includes>
+                  <include>**/*ClusterTest.java</include>
+                  <include>**/*IntegrationTest.java</include>
+                </includes>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- `mvn -B -Dlint test-compile`: format, dependency rules, javac warnings, Error Prone and NullAway. Every finding is an error. -->
     <profile>
       <id>lint</id>
@@ -692,7 +732,15 @@
       <properties>
         <!-- Error Prone's default errors, and no warnings. The next property promotes the warnings that indicate a bug. -->
         <lint.error-prone>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true ${lint.promoted}</lint.error-prone>
-        <lint.promoted></lint.promoted>
+        <lint.promoted>
+          -Xep:AssertionFailureIgnored:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:ClassInitializationDeadlock:ERROR
+          -Xep:DoubleCheckedLocking:ERROR -Xep:DuplicateBranches:ERROR -Xep:EqualsIncompatibleType:ERROR
+          -Xep:EqualsUnsafeCast:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR -Xep:InconsistentHashCode:ERROR
+          -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingFail:ERROR -Xep:MissingOverride:ERROR
+          -Xep:NarrowingCompoundAssignment:ERROR -Xep:OrphanedFormatString:ERROR -Xep:StreamResourceLeak:ERROR
+          -Xep:StringCaseLocaleUsage:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadLocalUsage:ERROR
+          -Xep:UnsynchronizedOverridesSynchronized:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedNestedClass:ERROR
+        </lint.promoted>
       </properties>
       <build>
         <!-- The compiler plugin does not notice changed arguments: in target/ it would find the classes up to date and check nothing. -->

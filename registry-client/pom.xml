@@ -82,7 +82,7 @@
       <id>long-form</id>
       <activation>
         <property>
-          <name>long.form</name>
+          <name>groups</name>
         </property>
       </activation>
       <properties>

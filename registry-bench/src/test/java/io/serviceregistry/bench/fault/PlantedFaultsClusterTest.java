@@ -18,15 +18,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * That fault runs notice what they are for: the same run against nodes that lack one thing each. Runs of minutes, so only
- * with {@code -Dplanted.faults=true}, as in {@code .ci/run long}.
+ * with {@code -Dcluster -Dgroups=planted-faults}, as in {@code .ci/run long-planted}.
  */
 @Tag("planted-faults")
-@EnabledIfSystemProperty(named = "planted.faults", matches = "true")
 class PlantedFaultsClusterTest {
     private static final long SEED = Long.getLong("seed", 3);
     private static final NodeJava SOUND = BuiltNode.java();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Callers who ask for much and take nothing. */
-class UntakenAnswersTest {
+class UntakenAnswersIntegrationTest {
     private static final DiscoverRequest LARGE =
             DiscoverRequest.newBuilder().setService("large").build();
 

@@ -12,9 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
@@ -22,9 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Two applications as people write them, and a real registry. */
 @ServiceRegistryTest
-@Tag("long-form")
-@EnabledIfSystemProperty(named = "long.form", matches = "true", disabledReason = "long: see docs/testing.md")
-class PaymentAndOrderTest {
+class PaymentAndOrderClusterTest {
 
     @Test
     void noCallFailsWhilePaymentIsRestartedOneByOne(EmbeddedRegistry registry) throws Exception {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an application's own tests rely on: a registry of one node, in the same JVM. */
-class EmbeddedRegistryTest {
+class EmbeddedRegistryIntegrationTest {
     private static final InstanceSpec SPEC = InstanceSpec.of("payments", "p1", "http://127.0.0.1:8001")
             .withLease(LeasePolicy.ofTtl(Duration.ofMinutes(5)));
 

@@ -11,9 +11,7 @@ import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.spring.payment.PaymentApplication;
 import io.serviceregistry.test.ServiceRegistryTest;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
@@ -25,9 +23,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
         webEnvironment = WebEnvironment.RANDOM_PORT,
         properties = {"spring.application.name=payment", "serviceregistry.addresses=what production has"})
 @ServiceRegistryTest
-@Tag("long-form")
-@EnabledIfSystemProperty(named = "long.form", matches = "true", disabledReason = "long: see docs/testing.md")
-class ApplicationUnderTestTest {
+class ApplicationUnderTestClusterTest {
 
     @Test
     void isRegisteredAndFoundInTheRegistryOfTheTest(

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Addresses at which somebody answers, but no node of the registry: its other ports, for a start. */
 @Timeout(120)
-class WrongAddressTest {
+class WrongAddressIntegrationTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

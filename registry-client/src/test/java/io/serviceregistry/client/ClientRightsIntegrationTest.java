@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client and a node that looks at tokens, on a real socket. */
 @Timeout(180)
-class ClientRightsTest {
+class ClientRightsIntegrationTest {
     private static final Duration PATIENCE = Duration.ofMinutes(4); // a refusal that waited for it would fail its test
     private static final ServiceQuery PAYMENTS = ServiceQuery.of("payments");
     private static final InstanceSpec P1 = InstanceSpec.of("payments", "p1", "http://10.0.0.7:8080")

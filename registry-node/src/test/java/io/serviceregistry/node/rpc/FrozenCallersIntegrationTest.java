@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Callers who ask for much and freeze: not even the end of their calls is taken. */
-class FrozenCallersTest {
+class FrozenCallersIntegrationTest {
     private static final MethodDescriptor<Empty, BytesValue> LARGE = MethodDescriptor.<Empty, BytesValue>newBuilder()
             .setType(MethodType.UNARY)
             .setFullMethodName("test.Answers/Large")

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plain channels over a real registry and real servers. */
-class RegistryNameResolverTest {
+class RegistryNameResolverIntegrationTest {
 
     private static EmbeddedRegistry registry;
     private static RegistryClient client;

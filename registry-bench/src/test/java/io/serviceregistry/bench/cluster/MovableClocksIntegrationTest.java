@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class MovableClocksTest {
+class MovableClocksIntegrationTest {
     /** Below the ten seconds of libfaketime's own setting, which would do for no storm. */
     private static final Duration SEEN = MovableClocks.SEEN_WITHIN.multipliedBy(4);
 

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ClusterStatusTest {
+class ClusterStatusIntegrationTest {
 
     /** As on a machine with other work to do. */
     private static final Executor SLOWLY = CompletableFuture.delayedExecutor(1_500, TimeUnit.MILLISECONDS);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Readers who ask for much by HTTP and freeze: not even the end of their requests is taken. */
-class FrozenReadersTest {
+class FrozenReadersIntegrationTest {
     private final ManualClock clock = new ManualClock();
     private final AnswerRoom room = new AnswerRoom(2 * ANSWER_BYTES, clock);
 

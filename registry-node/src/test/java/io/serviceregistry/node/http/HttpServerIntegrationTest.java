@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The server itself, over real HTTP, whatever its routes. */
-class HttpServerTest {
+class HttpServerIntegrationTest {
     private static final LimitsConfig LIMITS =
             NodeConfigLoader.parse("""
             cluster:

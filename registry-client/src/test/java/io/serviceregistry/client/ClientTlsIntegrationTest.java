@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client and nodes on real sockets, which agree about TLS or do not. */
 @Timeout(180)
-class ClientTlsTest {
+class ClientTlsIntegrationTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final ServiceQuery PAYMENTS = ServiceQuery.of("payments");
 

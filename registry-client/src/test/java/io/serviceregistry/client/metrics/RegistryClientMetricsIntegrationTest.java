@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The meters of a client of a real registry. */
-class RegistryClientMetricsTest {
+class RegistryClientMetricsIntegrationTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final int METERS = 30;

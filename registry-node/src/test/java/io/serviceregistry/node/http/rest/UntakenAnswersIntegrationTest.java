@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Readers who ask for much by HTTP and take nothing. */
-class UntakenAnswersTest {
+class UntakenAnswersIntegrationTest {
     /** Two answers fit into the room, and a third does not. */
     private static final int INSTANCES = 200;
 

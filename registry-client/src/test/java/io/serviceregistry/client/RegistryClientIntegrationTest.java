@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The client over real sockets, against nodes that do what the test says. */
 @Timeout(90)
-class RegistryClientTest {
+class RegistryClientIntegrationTest {
 
     /** For a machine that has much else to do; nothing here takes longer than a few seconds by itself. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);

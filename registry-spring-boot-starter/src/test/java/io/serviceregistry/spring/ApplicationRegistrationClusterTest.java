@@ -17,10 +17,8 @@ import io.serviceregistry.test.ServiceRegistryTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
@@ -30,9 +28,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
 
 /** What the registry hears while Spring takes an application through its life. */
 @ServiceRegistryTest
-@Tag("long-form")
-@EnabledIfSystemProperty(named = "long.form", matches = "true", disabledReason = "long: see docs/testing.md")
-class ApplicationRegistrationTest {
+class ApplicationRegistrationClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Watches by HTTP. What a watch promises is the business of {@code WatchSimulation}; here is how it is told. */
-class WatchEventsTest {
+class WatchEventsIntegrationTest {
     private static final String WATCH = "/v1/watch?services=payments";
     private static final String MUCH = "x".repeat(8_000);
 

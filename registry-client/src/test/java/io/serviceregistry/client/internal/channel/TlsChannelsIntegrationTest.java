@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which hosts and roots a new connection takes. Every name leads to one node on loopback. */
 @Timeout(120)
-class TlsChannelsTest {
+class TlsChannelsIntegrationTest {
     private Path roots;
     private TlsContexts tls;
     private ScriptedNode node;

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What each call of the small registries' clients comes to, over real HTTP. */
-class SmallRegistryTest {
+class SmallRegistryIntegrationTest {
     private static final String USERS = """
             {"service":"user-service","address":"http://10.0.0.7:8080"}""";
     private static final String ORDERS = """
