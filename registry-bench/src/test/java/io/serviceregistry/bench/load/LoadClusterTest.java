@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ManagedChannel;
 import io.serviceregistry.bench.cluster.ThreeNodes;
 import io.serviceregistry.bench.load.Target.Freshness;
-import io.serviceregistry.client.testkit.Shared;
+import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.bench.cluster.ThreeNodes;
-import io.serviceregistry.client.testkit.Shared;
+import io.serviceregistry.node.testkit.Shared;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

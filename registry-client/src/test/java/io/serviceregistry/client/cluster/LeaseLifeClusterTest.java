@@ -28,7 +28,7 @@ import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchedInstances;
-import io.serviceregistry.client.testkit.Shared;
+import io.serviceregistry.node.testkit.Shared;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.serviceregistry.client.testkit;
+package io.serviceregistry.node.testkit;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
