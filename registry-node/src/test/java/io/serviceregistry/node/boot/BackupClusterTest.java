@@ -16,6 +16,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.directory.Restore;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.BackupRequest;
@@ -46,6 +47,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,9 @@ class BackupClusterTest {
 
     /** Of instances of 7 KiB: several times what gRPC and its connection buffer for a call. */
     private static final int MORE_THAN_A_CALL_HOLDS = 600;
+
+    /** Concurrent registrations share log entries and fsyncs, which fills the registry faster. */
+    private static final int WRITERS = 10;
 
     private static final String SETTINGS = """
             stop:
@@ -207,9 +212,11 @@ class BackupClusterTest {
     void twoThatNobodyReadsKeepAThirdAwayAndNothingElse() throws Exception {
         NodesInOneJvm cluster = keep(new NodesInOneJvm(1, directory.resolve("one"), SETTINGS));
         awaitReady(cluster);
-        for (int i = 0; i < MORE_THAN_A_CALL_HOLDS; i++) {
-            cluster.registration("n1").register(fat("fat-" + i));
-        }
+        Concurrently.forEach(IntStream.range(0, WRITERS).boxed().toList(), writer -> {
+            for (int i = writer; i < MORE_THAN_A_CALL_HOLDS; i += WRITERS) {
+                cluster.registration("n1").register(fat("fat-" + i));
+            }
+        });
         ClientCall<BackupRequest, BackupResponse> first = backupThatNobodyReads(cluster);
         ClientCall<BackupRequest, BackupResponse> second = backupThatNobodyReads(cluster);
         await().atMost(PATIENCE)

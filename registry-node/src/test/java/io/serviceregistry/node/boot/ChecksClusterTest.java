@@ -68,7 +68,7 @@ class ChecksClusterTest {
         for (String id : List.of("n1", "n2", "n3")) {
             NodeFiles.issued(directory, authority, NodesInOneJvm.CLUSTER_ID, id);
         }
-        UnaryOperator<String> settings = id -> "checks:\n  allow: loopback\n"
+        UnaryOperator<String> settings = id -> NodesInOneJvm.QUICK_STOP + "checks:\n  allow: loopback\n"
                 + new NodeFiles(directory, NodesInOneJvm.CLUSTER_ID, id).section(TlsMode.PREFER);
         Function<String, NodeParts> parts = id -> new NodeParts() {
             @Override
@@ -115,7 +115,8 @@ class ChecksClusterTest {
     @Test
     @Order(2)
     void aClusterOfOneTakesItsOwnWordAndKeepsAwayFromItsOwnPorts() throws Exception {
-        try (NodesInOneJvm alone = new NodesInOneJvm(1, directory.resolve("alone"), "checks:\n  allow: loopback\n")) {
+        try (NodesInOneJvm alone = new NodesInOneJvm(
+                1, directory.resolve("alone"), NodesInOneJvm.QUICK_STOP + "checks:\n  allow: loopback\n")) {
             RegisterRequest.Builder request = probed("self", "s", alone.port("n1", Port.HTTP), PATIENCE).toBuilder();
             request.getInstanceBuilder().getChecksBuilder(0).setStatus(CheckStatus.CHECK_STATUS_PASSING);
             eventually(() -> alone.registration("n1").register(request.build()));

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsulClusterTest {
     @Test
     void aServiceLivesAcrossNodesAndNoPathOfRestIsTaken(@TempDir Path directory) throws Exception {
-        try (NodesInOneJvm nodes =
-                new NodesInOneJvm(3, directory, id -> "consul: {enabled: " + !id.equals("n3") + '}')) {
+        try (NodesInOneJvm nodes = new NodesInOneJvm(
+                3, directory, id -> NodesInOneJvm.QUICK_STOP + "consul: {enabled: " + !id.equals("n3") + '}')) {
             NodesHttp http = new NodesHttp(nodes);
             served(http, "PUT n1 /v1/agent/service/register {\"Name\":\"web\",\"Check\":{\"TTL\":\"1h\"}}");
             served(http, "PUT n2 /v1/agent/check/pass/service:web");

@@ -26,8 +26,9 @@ class EurekaClusterTest {
             try (NodesInOneJvm nodes = new NodesInOneJvm(
                     3,
                     directory,
-                    id -> "eureka: {enabled: true, namespace: shop, port: %s, peers: '%s'}"
-                            .formatted(port(id), eureka.url()))) {
+                    id -> NodesInOneJvm.QUICK_STOP
+                            + "eureka: {enabled: true, namespace: shop, port: %s, peers: '%s'}"
+                                    .formatted(port(id), eureka.url()))) {
                 soon(() -> at("n1").register("ORDERS/a", LASTING));
                 for (String id : nodes.ids()) {
                     assertThat(at(id).status("PUT", "/apps/ORDERS/a")).isIn(200, 503);

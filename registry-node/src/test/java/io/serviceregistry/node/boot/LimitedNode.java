@@ -66,12 +66,13 @@ final class LimitedNode implements AutoCloseable {
         this.member = new Visitor(authority.node("test", "n2"), authority);
         this.rooms = Rooms.of(limits, limits, new SystemClock());
         String tls = NodeFiles.issued(directory, authority, "test", "n1").section(TlsMode.ACCEPT) + tlsKeys;
-        this.nodes = new NodesInOneJvm(1, directory.resolve("data"), tls, id -> new NodeParts() {
-            @Override
-            public Rooms rooms(NodeConfig config, Clock clock) {
-                return rooms;
-            }
-        });
+        this.nodes =
+                new NodesInOneJvm(1, directory.resolve("data"), NodesInOneJvm.QUICK_STOP + tls, id -> new NodeParts() {
+                    @Override
+                    public Rooms rooms(NodeConfig config, Clock clock) {
+                        return rooms;
+                    }
+                });
         assertServesOthers();
     }
 

@@ -157,6 +157,6 @@ class MembersClusterTest {
     }
 
     private static void soon(ThrowingRunnable assertion) {
-        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(assertion);
+        await().pollDelay(Duration.ZERO).atMost(PATIENCE).ignoreExceptions().untilAsserted(assertion);
     }
 }

@@ -51,7 +51,7 @@ class MovingClusterTest {
         }
         assertEveryNodeKnowsEveryAddress();
 
-        nodes.ids().forEach(nodes::stop);
+        nodes.stopAll();
         nodes.ids().forEach(nodes::move);
         nodes.ids().forEach(nodes::startAside);
         awaitReady();

@@ -15,6 +15,7 @@ import io.serviceregistry.node.raft.RaftSettings;
 import io.serviceregistry.node.raft.RaftSurroundings;
 import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.testkit.ClosedPorts;
+import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -48,6 +49,9 @@ import java.util.stream.Stream;
 /** A cluster of real nodes in this JVM, so that a test can reach into their memory. */
 final class NodesInOneJvm implements AutoCloseable {
     static final String CLUSTER_ID = "test";
+
+    /** Settings for tests that are not about graceful shutdown: the default timeouts add seconds to each stop. */
+    static final String QUICK_STOP = "stop: {drain: 100ms, leadership: 500ms}\n";
 
     /** Of each node: clients, other nodes, Raft, HTTP. */
     private static final int PORTS = 4;
@@ -275,6 +279,11 @@ final class NodesInOneJvm implements AutoCloseable {
         }
     }
 
+    /** Stops all running nodes concurrently. */
+    void stopAll() {
+        Concurrently.forEach(ids, this::stopOnly);
+    }
+
     private void stopOnly(String id) {
         Node node = running.remove(id);
         if (node != null) {
@@ -370,7 +379,7 @@ final class NodesInOneJvm implements AutoCloseable {
         }
         channels.values().forEach(ManagedChannel::shutdownNow);
         steady.ifPresent(SteadyLeadership::close);
-        ids.forEach(this::stopOnly);
+        stopAll();
     }
 
     String yaml(String id) {

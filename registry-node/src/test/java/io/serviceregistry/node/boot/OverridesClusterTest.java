@@ -210,6 +210,9 @@ class OverridesClusterTest {
     }
 
     private static void soon(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(assertion);
+        await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .untilAsserted(assertion);
     }
 }

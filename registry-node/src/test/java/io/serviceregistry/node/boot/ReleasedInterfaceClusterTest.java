@@ -33,7 +33,7 @@ class ReleasedInterfaceClusterTest {
 
     @BeforeAll
     static void startNode() throws Exception {
-        nodes = new NodesInOneJvm(1, directory, "");
+        nodes = new NodesInOneJvm(1, directory, NodesInOneJvm.QUICK_STOP);
         http = new NodesHttp(nodes);
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(nodes.status("n1").getReady()).isTrue());

@@ -234,7 +234,7 @@ class RightsClusterTest {
                         + root.showing(token("pay") + ' ' + token("pay"))
                                 .send("POST", "n1", "/register", PAYMENTS)
                                 .body());
-        nodes.ids().forEach(nodes::stop);
+        nodes.stopAll();
 
         try (NodesInOneJvm restored =
                 new NodesInOneJvm(1, directory.resolve("restored"), "", "restored", Optional.of(backup))) {

@@ -121,7 +121,8 @@ class RoutesAtTheGateClusterTest {
                 .lines()
                 .map(line -> line.split(" +", 5))
                 .toList();
-        try (NodesInOneJvm nodes = new NodesInOneJvm(1, directory, closed, id -> witnessed)) {
+        try (NodesInOneJvm nodes =
+                new NodesInOneJvm(1, directory, NodesInOneJvm.QUICK_STOP + closed, id -> witnessed)) {
             assertThat(nodes.routes("n1").stream()
                             .filter(route -> !ConsulRights.ROUTES.contains(route))
                             .map(RoutesAtTheGateClusterTest::asInTheTable)

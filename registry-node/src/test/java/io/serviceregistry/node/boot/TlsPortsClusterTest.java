@@ -75,7 +75,10 @@ class TlsPortsClusterTest {
     static void start(TlsMode mode) throws Exception {
         authority = new Authority();
         files = NodeFiles.issued(directory, authority, "test", "n1");
-        nodes = new NodesInOneJvm(1, directory.resolve(mode.word()), files.section(mode) + "  reload-every: 100ms\n");
+        nodes = new NodesInOneJvm(
+                1,
+                directory.resolve(mode.word()),
+                NodesInOneJvm.QUICK_STOP + files.section(mode) + "  reload-every: 100ms\n");
         nodes.callBy("n1", new Visitor(null, authority).channel(port(Port.GRPC)));
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(nodes.status("n1").getReady()).isTrue());

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,7 @@ class AppendWhileVotingClusterTest {
     void close() {
         pause.close();
         Stream.of(toLeader, toFollower, toCandidate).forEach(HeldMessages::releaseAll);
-        members.forEach(RaftMember::close);
+        Concurrently.forEach(members, RaftMember::close);
     }
 
     @Test

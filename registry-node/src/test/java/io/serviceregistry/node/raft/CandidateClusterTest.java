@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +56,7 @@ class CandidateClusterTest {
     void close() {
         pause.resume();
         Stream.of(toLeader, toFollower, toVoter).forEach(HeldMessages::releaseAll);
-        members.forEach(RaftMember::close);
+        Concurrently.forEach(members, RaftMember::close);
     }
 
     /** The leader is silent for a moment, and comes back while the follower asks whether it would be elected. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class MovedMembersClusterTest {
 
     @AfterEach
     void stop() {
-        running.forEach(RaftMember::close);
+        Concurrently.forEach(running, RaftMember::close);
     }
 
     @Test

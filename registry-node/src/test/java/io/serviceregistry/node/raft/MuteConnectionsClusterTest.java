@@ -3,6 +3,7 @@ package io.serviceregistry.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +27,7 @@ class MuteConnectionsClusterTest {
 
     @AfterEach
     void stop() {
-        running.forEach(RaftMember::close);
+        Concurrently.forEach(running, RaftMember::close);
     }
 
     @Test

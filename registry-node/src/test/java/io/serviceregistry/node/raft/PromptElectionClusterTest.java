@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class PromptElectionClusterTest {
 
     @AfterEach
     void stop() {
-        running.forEach(RaftMember::close);
+        Concurrently.forEach(running, RaftMember::close);
     }
 
     /** Ratis' own timers are off, and the follower's clock moves by the longest timeout and no further. */

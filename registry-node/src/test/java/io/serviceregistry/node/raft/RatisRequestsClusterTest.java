@@ -7,6 +7,7 @@ import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.MembershipRefusedException;
 import io.serviceregistry.node.replication.NotProposedException;
+import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -40,7 +41,7 @@ class RatisRequestsClusterTest {
 
     @AfterEach
     void stop() {
-        running.forEach(RaftMember::close);
+        Concurrently.forEach(running, RaftMember::close);
     }
 
     @Test

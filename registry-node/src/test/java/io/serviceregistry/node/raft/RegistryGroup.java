@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.testkit.Concurrently;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -149,6 +150,6 @@ final class RegistryGroup implements AutoCloseable {
     @Override
     public void close() {
         links.mend();
-        running().forEach(RegistryMember::close);
+        Concurrently.forEach(running().toList(), RegistryMember::close);
     }
 }

@@ -5,6 +5,7 @@ import static io.serviceregistry.node.raft.HeldMessages.heartbeatsFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Seeds;
@@ -73,7 +74,7 @@ class TermOrderGuardSoakClusterTest {
         for (Thread writer : writers) {
             writer.join();
         }
-        members.forEach(RaftMember::close);
+        Concurrently.forEach(members, RaftMember::close);
     }
 
     @Test
