@@ -41,7 +41,7 @@ class UnforcedEntriesClusterTest {
         @Override
         public FilterReply decide(
                 Marker marker, Logger logger, Level level, String format, Object[] values, Throwable cause) {
-            if ("{}: flush {}".equals(format)) {
+            if ("{}: flush {}".equals(format) && isLogWriterOfFollower(values[0])) {
                 diskAgain.here();
                 disk.here();
             }
@@ -106,6 +106,13 @@ class UnforcedEntriesClusterTest {
 
         diskAgain.resume();
         assertAcknowledges(second, 2);
+    }
+
+    /** The filter sees the log writers of all nodes in this JVM, including shared ones. A writer's name starts with its member id. */
+    private boolean isLogWriterOfFollower(Object writerName) {
+        return writerName
+                .toString()
+                .startsWith(follower.node().division().getMemberId().toString());
     }
 
     private CompletableFuture<Long> sendIntoTheLog(long term, long index) {
