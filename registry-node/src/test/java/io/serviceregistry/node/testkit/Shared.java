@@ -27,8 +27,9 @@ public @interface Shared {
 
         @Override
         public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-            return context.getRoot()
-                    .getStore(ExtensionContext.Namespace.GLOBAL)
+            // Not the root store: with more than one fork, Surefire executes each class separately, with a new root
+            // context.
+            return context.getStore(ExtensionContext.StoreScope.LAUNCHER_SESSION, ExtensionContext.Namespace.GLOBAL)
                     .getOrComputeIfAbsent(parameter.getParameter().getType());
         }
     }
