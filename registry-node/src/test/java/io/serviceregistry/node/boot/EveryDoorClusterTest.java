@@ -1,14 +1,12 @@
 package io.serviceregistry.node.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.ResumePoint;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -16,40 +14,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Whichever door of whichever node somebody registers at, every other door of every other node knows it when he is answered. */
 class EveryDoorClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SERVICE = "matrix";
-
-    @TempDir
-    private static Path directory;
 
     private static NodesInOneJvm nodes;
     private static List<ClientDoor> doors;
     private static NodesHttp http;
 
     @BeforeAll
-    static void startCluster() throws Exception {
-        nodes = NodesInOneJvm.steady(directory, """
-                stop:
-                  drain: 100ms
-                  leadership: 500ms
-                """);
+    static void connect(@Shared SharedCluster cluster) {
+        nodes = cluster.nodes();
         doors = ClientDoor.of(nodes);
         http = new NodesHttp(nodes);
-        await().atMost(PATIENCE)
-                .untilAsserted(() ->
-                        assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getReady()));
-    }
-
-    @AfterAll
-    static void stopCluster() throws Exception {
-        nodes.close();
     }
 
     @Test
@@ -75,9 +55,11 @@ class EveryDoorClusterTest {
         }
     }
 
+    /** Uses a node with the default protocols: the OpenAPI document does not cover the Eureka and Consul APIs. */
     @Test
-    void everyRouteOfTheHttpDoorIsDescribed() throws Exception {
-        JsonNode paths = http.ok("GET", "n1", "/openapi.json", "").get("paths");
+    void everyRouteOfTheHttpDoorIsDescribed(@Shared SharedNode node) throws Exception {
+        JsonNode paths =
+                new NodesHttp(node.nodes()).ok("GET", "n1", "/openapi.json", "").get("paths");
         Set<String> described = new TreeSet<>();
         paths.properties().forEach(path -> {
             String shape = path.getKey().replaceAll("\\{[^}]*}", "{}");
@@ -87,7 +69,7 @@ class EveryDoorClusterTest {
                     .forEachRemaining(method -> described.add(method.toUpperCase(Locale.ROOT) + ' ' + shape));
         });
         // But for pages, which people look at.
-        List<String> routes = nodes.routes("n1").stream()
+        List<String> routes = node.nodes().routes("n1").stream()
                 .filter(route -> !route.matches("(GET |HEAD )?/(ui(/.*)?)?"))
                 .toList();
         assertThat(routes)
@@ -113,7 +95,7 @@ class EveryDoorClusterTest {
                             "GET",
                             node,
                             "/v1/watch:poll?services=%s&cluster_id=%s&after=%d"
-                                    .formatted(SERVICE, NodesInOneJvm.CLUSTER_ID, before),
+                                    .formatted(SERVICE, SharedCluster.CLUSTER_ID, before),
                             "")
                     .at("/responses/0/changes");
             assertThat(polled.get("to_revision").asLong()).isEqualTo(before + 1);
@@ -131,7 +113,7 @@ class EveryDoorClusterTest {
                 .watch(WatchRequest.newBuilder()
                         .addServices(SERVICE)
                         .setResume(ResumePoint.newBuilder()
-                                .setClusterId(NodesInOneJvm.CLUSTER_ID)
+                                .setClusterId(SharedCluster.CLUSTER_ID)
                                 .setRevision(after))
                         .build());
         WatchResponse response = watch.next();

@@ -148,6 +148,13 @@ final class NodesInOneJvm implements AutoCloseable {
     /** The same, of nodes with settings and a supported feature level that are asked for at each start. */
     static NodesInOneJvm steady(Path directory, UnaryOperator<String> settings, ToIntFunction<String> level)
             throws Exception {
+        return steady(directory, CLUSTER_ID, settings, level);
+    }
+
+    /** Starts three steady nodes with the given cluster id. */
+    static NodesInOneJvm steady(
+            Path directory, String clusterId, UnaryOperator<String> settings, ToIntFunction<String> level)
+            throws Exception {
         SteadyLeadership leadership = new SteadyLeadership();
         Function<String, NodeParts> parts = id -> new NodeParts() {
             @Override
@@ -160,7 +167,7 @@ final class NodesInOneJvm implements AutoCloseable {
                 return level.applyAsInt(id);
             }
         };
-        return new NodesInOneJvm(3, directory, settings, parts, CLUSTER_ID, Optional.empty(), Optional.of(leadership));
+        return new NodesInOneJvm(3, directory, settings, parts, clusterId, Optional.empty(), Optional.of(leadership));
     }
 
     List<String> ids() {

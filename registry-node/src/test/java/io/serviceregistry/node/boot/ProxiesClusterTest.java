@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.InstanceKey;
@@ -33,7 +34,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,15 +52,8 @@ class ProxiesClusterTest {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @BeforeAll
-    static void startCluster() throws Exception {
-        nodes = new NodesInOneJvm(1, directory, "");
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(nodes.status("n1").getReady()).isTrue());
-    }
-
-    @AfterAll
-    static void stopCluster() throws Exception {
-        nodes.close();
+    static void connect(@Shared SharedNode node) {
+        nodes = node.nodes();
     }
 
     @Test

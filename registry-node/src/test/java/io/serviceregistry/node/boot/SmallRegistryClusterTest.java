@@ -3,15 +3,14 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.NodeRole;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The commands of {@code docs/http.md}, each asked of the leader and of a follower of three real nodes: what one of them is told, the
@@ -19,30 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SmallRegistryClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final String SETTINGS = """
-            stop:
-              drain: 100ms
-              leadership: 500ms
-            """;
-
-    @TempDir
-    private static Path directory;
 
     private static NodesInOneJvm nodes;
     private static NodesHttp http;
 
     @BeforeAll
-    static void startCluster() throws Exception {
-        nodes = NodesInOneJvm.steady(directory, SETTINGS);
+    static void connect(@Shared SharedCluster cluster) {
+        nodes = cluster.nodes();
         http = new NodesHttp(nodes);
-        await().atMost(PATIENCE)
-                .untilAsserted(() ->
-                        assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getReady()));
-    }
-
-    @AfterAll
-    static void stopCluster() throws Exception {
-        nodes.close();
     }
 
     @Test
@@ -133,12 +116,19 @@ class SmallRegistryClusterTest {
     void aHeartbeatElsewhereRightAfterARegistrationIsNeverUnknown() throws Exception {
         String leader = leader();
         List<String> followers = nodes.others(leader);
+        List<String> registered = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             String body = """
                     {"service":"quick","address":"http://10.0.0.7:%d","ttl_seconds":60}""".formatted(1_000 + i);
             assertThat(post(leader, "/register", body).statusCode()).isEqualTo(200);
             assertThat(post(followers.get(i % 2), "/heartbeat", body).statusCode())
                     .isEqualTo(200);
+            registered.add(body);
+        }
+
+        // If these leases expired later, they would change the revision during another test of the shared cluster.
+        for (String body : registered) {
+            post(leader, "/deregister", body);
         }
     }
 

@@ -22,8 +22,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,14 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 class NodePortGuardClusterTest {
     private static final Duration NEVER = Duration.ofHours(1);
 
-    @TempDir
-    private Path directory;
+    private static RaftMember member;
+    private static ManagedChannel channel;
 
-    private RaftMember member;
-    private ManagedChannel channel;
-
-    @BeforeEach
-    void start() {
+    @BeforeAll
+    static void start(@TempDir Path directory) {
         RaftMembers group = new RaftMembers(directory, 1);
         member = new RaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), RatisNode.guards("n1"));
         channel = NettyChannelBuilder.forAddress(RaftMembers.socket(group.address("n1")))
@@ -46,8 +43,8 @@ class NodePortGuardClusterTest {
                 .build();
     }
 
-    @AfterEach
-    void stop() throws InterruptedException {
+    @AfterAll
+    static void stop() throws InterruptedException {
         channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
         member.close();
     }
