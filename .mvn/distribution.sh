@@ -5,10 +5,12 @@
 is_built() {
   local lib=$checkout/$1/target/dist/lib module sources=("$checkout/pom.xml")
   [ -d "$lib" ] || return 1
-  for module in "$1" registry-proto registry-checks registry-client; do
+  for module in "$1" registry-proto registry-checks registry-client registry-testkit; do
     case $1:$module in
       # These have nothing of those.
       registry-node:registry-client | registry-bench:registry-checks | */examples:registry-checks) ;;
+      # Only registry-bench contains the test kit.
+      registry-node:registry-testkit | registry-cli:registry-testkit | */examples:registry-testkit) ;;
       *) sources+=("$checkout/$module/pom.xml" "$checkout/$module/src/main") ;;
     esac
   done

@@ -10,8 +10,9 @@ import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.client.cluster.NodeProcesses;
 import io.serviceregistry.node.http.StandardEventSource;
+import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.Site;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -46,7 +47,9 @@ class Ipv6ClusterTest {
     @Test
     void aClusterServesClientsCommandsAndPagesOnIpv6Alone() throws Exception {
         assumeThat(hasIpv6()).as("this machine has a loopback address of IPv6").isTrue();
-        try (NodeProcesses nodes = NodeProcesses.onIpv6(3, 2, directory);
+        try (NodeProcesses nodes = NodeProcesses.planned(3, directory, Site.IPV6_LOOPBACK)
+                        .withHttp(2)
+                        .startAndAwait();
                 RegistryClient client = RegistryClient.builder()
                         .addresses(nodes.addresses())
                         .callDeadline(PATIENCE) // the nodes listen before one of them leads

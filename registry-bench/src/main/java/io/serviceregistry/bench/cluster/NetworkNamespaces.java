@@ -1,5 +1,7 @@
 package io.serviceregistry.bench.cluster;
 
+import io.serviceregistry.testkit.Site;
+import io.serviceregistry.testkit.SystemCommand;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

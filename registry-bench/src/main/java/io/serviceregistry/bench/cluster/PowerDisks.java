@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.cluster;
 
+import io.serviceregistry.testkit.SystemCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

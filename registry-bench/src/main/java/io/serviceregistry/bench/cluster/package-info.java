@@ -1,6 +1,6 @@
 /**
- * Servers as processes of this machine: starting, killing and pausing them, and nothing but what was started here;
- * and who leads in a cluster of them.
+ * What benchmarks and fault runs add to the test kit's node processes: TLS and tokens, network namespaces, clock and
+ * disk faults, and finding the leader.
  */
 @NullMarked
 package io.serviceregistry.bench.cluster;

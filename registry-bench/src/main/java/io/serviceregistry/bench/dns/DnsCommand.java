@@ -1,7 +1,5 @@
 package io.serviceregistry.bench.dns;
 
-import io.serviceregistry.bench.cluster.FreePorts;
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.RunDirectory;
@@ -10,6 +8,8 @@ import io.serviceregistry.bench.report.Table;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.testkit.FreePorts;
+import io.serviceregistry.testkit.NodeJava;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.fault;
 
-import io.serviceregistry.bench.cluster.NodeJava;
+import io.serviceregistry.testkit.NodeJava;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

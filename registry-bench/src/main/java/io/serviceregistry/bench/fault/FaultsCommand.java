@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.fault;
 
 import io.serviceregistry.bench.cluster.DirectoryTree;
-import io.serviceregistry.bench.cluster.NodeJava;
+import io.serviceregistry.testkit.NodeJava;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

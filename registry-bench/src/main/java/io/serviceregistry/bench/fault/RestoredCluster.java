@@ -38,7 +38,7 @@ final class RestoredCluster implements AutoCloseable {
             int exitCode = planned.restore(node, backup.file());
             if (exitCode != 0) {
                 throw new IllegalStateException(
-                        node + " cannot be restored: exit code " + exitCode + ", see " + planned.log(node));
+                        node + " cannot be restored: exit code " + exitCode + ", see " + planned.logFile(node));
             }
         }
         cluster.start();

@@ -1,11 +1,9 @@
 package io.serviceregistry.bench.health;
 
 import io.grpc.ManagedChannel;
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.RunDirectory;
-import io.serviceregistry.bench.cluster.ServerProcess;
 import io.serviceregistry.bench.fault.Waiting;
 import io.serviceregistry.bench.load.Channels;
 import io.serviceregistry.bench.report.Environment;
@@ -18,6 +16,8 @@ import io.serviceregistry.proto.v1.Probe;
 import io.serviceregistry.proto.v1.ProbeKind;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.testkit.NodeJava;
+import io.serviceregistry.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

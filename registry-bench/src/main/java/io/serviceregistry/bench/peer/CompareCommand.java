@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.peer;
 
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.RunDirectory;
 import io.serviceregistry.bench.report.Comparison;
 import io.serviceregistry.bench.report.Environment;
 import io.serviceregistry.bench.report.JsonFile;
+import io.serviceregistry.testkit.NodeJava;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.peer;
 
 import io.grpc.Channel;
-import io.serviceregistry.bench.cluster.ServerProcess;
+import io.serviceregistry.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,6 @@
 package io.serviceregistry.bench.peer;
 
 import io.grpc.Channel;
-import io.serviceregistry.bench.cluster.FreePorts;
-import io.serviceregistry.bench.cluster.ServerProcess;
 import io.serviceregistry.bench.etcd.KVGrpc;
 import io.serviceregistry.bench.etcd.LeaseGrantRequest;
 import io.serviceregistry.bench.etcd.LeaseGrpc;
@@ -11,6 +9,8 @@ import io.serviceregistry.bench.etcd.StatusRequest;
 import io.serviceregistry.bench.etcd.StatusResponse;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.Target;
+import io.serviceregistry.testkit.FreePorts;
+import io.serviceregistry.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,9 +2,7 @@ package io.serviceregistry.bench.peer;
 
 import io.grpc.Channel;
 import io.serviceregistry.bench.cluster.Jcmd;
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.cluster.ServerProcess;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.RegistryTarget;
 import io.serviceregistry.bench.load.SampleInstance;
@@ -18,6 +16,8 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.testkit.NodeJava;
+import io.serviceregistry.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

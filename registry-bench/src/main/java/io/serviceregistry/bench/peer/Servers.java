@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.peer;
 
 import io.serviceregistry.bench.cluster.ProcessCpu;
-import io.serviceregistry.bench.cluster.ServerProcess;
 import io.serviceregistry.bench.load.Target;
+import io.serviceregistry.testkit.ServerProcess;
 import java.util.List;
 
 /** Three processes that take load. */

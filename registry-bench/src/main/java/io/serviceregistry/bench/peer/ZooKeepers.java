@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.peer;
 
-import io.serviceregistry.bench.cluster.FreePorts;
-import io.serviceregistry.bench.cluster.ServerProcess;
 import io.serviceregistry.bench.load.Target;
+import io.serviceregistry.testkit.FreePorts;
+import io.serviceregistry.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

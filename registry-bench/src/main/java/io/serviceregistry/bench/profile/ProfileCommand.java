@@ -2,7 +2,6 @@ package io.serviceregistry.bench.profile;
 
 import io.serviceregistry.bench.cluster.ClusterRoles;
 import io.serviceregistry.bench.cluster.Jcmd;
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.RunDirectory;
 import io.serviceregistry.bench.load.Caller;
@@ -15,6 +14,7 @@ import io.serviceregistry.bench.load.RegistryTarget;
 import io.serviceregistry.bench.load.Target;
 import io.serviceregistry.bench.load.Target.Freshness;
 import io.serviceregistry.bench.load.Workload;
+import io.serviceregistry.testkit.NodeJava;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.security;
 
 import io.serviceregistry.bench.cluster.DirectoryTree;
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.RunDirectory;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.report.Environment;
+import io.serviceregistry.testkit.NodeJava;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;

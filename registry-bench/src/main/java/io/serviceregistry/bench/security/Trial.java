@@ -1,12 +1,12 @@
 package io.serviceregistry.bench.security;
 
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.Credentials;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.Phases;
 import io.serviceregistry.bench.load.RegistryTarget;
 import io.serviceregistry.bench.load.Target;
+import io.serviceregistry.testkit.NodeJava;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

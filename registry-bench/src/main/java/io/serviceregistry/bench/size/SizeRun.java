@@ -2,7 +2,6 @@ package io.serviceregistry.bench.size;
 
 import io.serviceregistry.bench.cluster.DirectoryTree;
 import io.serviceregistry.bench.cluster.Jcmd;
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.Caller;
@@ -23,6 +22,7 @@ import io.serviceregistry.client.NewMember;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.testkit.NodeJava;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.storm;
 
-import io.serviceregistry.bench.cluster.SmallDisk;
-import io.serviceregistry.bench.cluster.Strace;
 import io.serviceregistry.bench.storm.Kind.Reach;
+import io.serviceregistry.testkit.SmallDisk;
+import io.serviceregistry.testkit.Strace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.serviceregistry.bench.storm;
 import io.serviceregistry.bench.cluster.MovableClocks;
 import io.serviceregistry.bench.cluster.NetworkNamespaces;
 import io.serviceregistry.bench.cluster.PowerDisks;
-import io.serviceregistry.bench.cluster.ServerProcess;
+import io.serviceregistry.testkit.ServerProcess;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

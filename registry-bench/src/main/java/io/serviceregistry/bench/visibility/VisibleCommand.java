@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.visibility;
 
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.RunDirectory;
 import io.serviceregistry.bench.load.Phases;
 import io.serviceregistry.bench.report.Environment;
+import io.serviceregistry.testkit.NodeJava;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;

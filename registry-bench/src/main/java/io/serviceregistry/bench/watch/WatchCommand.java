@@ -2,7 +2,6 @@ package io.serviceregistry.bench.watch;
 
 import io.grpc.ManagedChannel;
 import io.serviceregistry.bench.cluster.Jcmd;
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.RunDirectory;
@@ -17,6 +16,7 @@ import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.testkit.NodeJava;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.cluster;
 
+import io.serviceregistry.testkit.NodeJava;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,7 +10,7 @@ import java.util.List;
 /** A cluster for all classes that are to measure one. What a test registers has names of its own. */
 public final class ThreeNodes implements AutoCloseable {
     private final Path directory = temporaryDirectory();
-    private final RegistryCluster cluster = new RegistryCluster(3, directory, BuiltNode.java(), "");
+    private final RegistryCluster cluster = new RegistryCluster(3, directory, NodeJava.forTests(), "");
 
     ThreeNodes() {
         cluster.start();

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.serviceregistry.bench.cluster.BuiltNode;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.Phases;
+import io.serviceregistry.testkit.NodeJava;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,7 +24,7 @@ class DoorLoadsClusterTest {
         Fleet fleet = new Fleet(20, 5, 1, Phases.ofSeconds(0, 0.5)); // time for one change
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (RegistryCluster node = new RegistryCluster(1, directory, BuiltNode.java(), DoorsCommand.SETTINGS)) {
+        try (RegistryCluster node = new RegistryCluster(1, directory, NodeJava.forTests(), DoorsCommand.SETTINGS)) {
             node.withHttp().start();
             Servers servers = Servers.of(node, loops.next());
             EurekaLoad eureka = new EurekaLoad(fleet, servers, threads);

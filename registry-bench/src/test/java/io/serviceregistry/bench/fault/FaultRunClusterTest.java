@@ -2,8 +2,8 @@ package io.serviceregistry.bench.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.bench.cluster.BuiltNode;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.testkit.NodeJava;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class FaultRunClusterTest {
 
     @Test
     void promisesHoldWhileLeadersFail() {
-        FaultPlan plan = FaultPlan.of(SEED, BuiltNode.java(), directory).withFaults(1, 1, 1);
+        FaultPlan plan = FaultPlan.of(SEED, NodeJava.forTests(), directory).withFaults(1, 1, 1);
         System.out.println(
                 "seed " + SEED + "; again, and longer: registry-bench/bin/registry-bench faults --seed " + SEED);
         Report report = FaultRun.run(plan, Scenario.leader(plan), System.out::println);

@@ -4,15 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.serviceregistry.bench.check.Violation;
-import io.serviceregistry.bench.cluster.BuiltNode;
 import io.serviceregistry.bench.cluster.NetworkNamespaces;
-import io.serviceregistry.bench.cluster.NodeJava;
 import io.serviceregistry.bench.cluster.PowerDisks;
 import io.serviceregistry.node.boot.PlantedMain;
 import io.serviceregistry.node.testkit.PlantedBugs;
+import io.serviceregistry.testkit.NodeJava;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -27,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("planted-faults")
 class PlantedFaultsClusterTest {
     private static final long SEED = Long.getLong("seed", 3);
-    private static final NodeJava SOUND = BuiltNode.java();
+    private static final NodeJava SOUND = NodeJava.forTests();
     private static final PlantedBugs FOUND = new PlantedBugs("three real nodes");
     private static final int MANY_LATE = 300; // some of them must come right after the death of a leader
     private static final int CUTS = 12;
@@ -115,14 +113,7 @@ class PlantedFaultsClusterTest {
     }
 
     private FaultPlan plan(String planted) {
-        List<String> flags = new ArrayList<>(SOUND.flags());
-        flags.add("-Dplanted=" + planted);
-        NodeJava java = new NodeJava(
-                SOUND.javaHome(),
-                SOUND.classPath() + File.pathSeparator + testCode(),
-                PlantedMain.class.getName(),
-                flags);
-        return plan(java);
+        return plan(SOUND.plusFlags(List.of("-Dplanted=" + planted)).withMain(PlantedMain.class.getName(), testCode()));
     }
 
     private FaultPlan plan(NodeJava java) {
@@ -130,13 +121,13 @@ class PlantedFaultsClusterTest {
     }
 
     /** Where the node's test code is: a directory or a jar, as the build has it. */
-    private static String testCode() {
+    private static Path testCode() {
         return new File(PlantedMain.class
                         .getProtectionDomain()
                         .getCodeSource()
                         .getLocation()
                         .getPath())
-                .getPath();
+                .toPath();
     }
 
     private static List<Violation> violations(FaultPlan plan) {

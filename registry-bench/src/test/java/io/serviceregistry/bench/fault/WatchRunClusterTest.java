@@ -2,8 +2,8 @@ package io.serviceregistry.bench.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.bench.cluster.BuiltNode;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.testkit.NodeJava;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +25,7 @@ class WatchRunClusterTest {
 
     @Test
     void everyWatchTellsWhatHappenedWhileNodesAreKilled() {
-        FaultPlan plan = FaultPlan.of(SEED, BuiltNode.java(), directory);
+        FaultPlan plan = FaultPlan.of(SEED, NodeJava.forTests(), directory);
         System.out.println("seed " + SEED
                 + "; again, and longer: registry-bench/bin/registry-bench faults --scenario watch --seed " + SEED);
         Report report = WatchRun.run(plan, Duration.ofSeconds(30), System.out::println);

@@ -3,7 +3,7 @@ package io.serviceregistry.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.client.cluster.NodeProcesses;
+import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +87,7 @@ class ExamplesClusterTest {
 
     @BeforeAll
     static void startNodes() {
-        nodes = new NodeProcesses(3, directory);
+        nodes = NodeProcesses.started(3, directory);
     }
 
     @AfterAll

@@ -10,6 +10,7 @@ import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,7 @@ class BackupClusterTest {
 
     @BeforeAll
     static void startCluster() {
-        nodes = new NodeProcesses(3, directory);
+        nodes = NodeProcesses.started(3, directory);
         client = client(nodes.addresses());
         Map<String, String> metadata = Map.of("a", "x".repeat(3_500), "b", "y".repeat(3_500));
         for (int first = 0; first < INSTANCES; first += AT_ONCE) {

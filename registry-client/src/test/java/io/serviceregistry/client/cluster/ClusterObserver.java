@@ -11,6 +11,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.testkit.NodeProcesses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.serviceregistry.client.cluster;
 import static io.serviceregistry.client.cluster.ClusterObserver.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
@@ -13,6 +13,8 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;
+import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.Strace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,7 +44,7 @@ class DiskFaultClusterTest {
 
     @BeforeAll
     static void traceIfThatIsAllowed() {
-        assumeTrue(Strace.isAvailable(), "strace may trace processes");
+        Strace.missing().ifPresent(reason -> abort("strace cannot trace processes: " + reason));
     }
 
     /** That a short lease outlives such a disk is a matter of time: {@code ProposerTest} shows it on a manual clock. */
@@ -54,8 +56,8 @@ class DiskFaultClusterTest {
                     .toList();
             String sick = leader();
 
-            try (Strace slow = Strace.attach(
-                    nodes.pid(sick), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=2000000")) {
+            try (Strace slow = Strace.record(
+                    nodes.process(sick).pid(), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=2000000")) {
                 await().atMost(PATIENCE).untilAsserted(() -> {
                     assertAllAreRenewed(holder, leases);
                     assertThat(leader()).isNotEqualTo(sick);
@@ -94,8 +96,8 @@ class DiskFaultClusterTest {
     void aDiskThatIsNotSlowAnyMoreIsWellAgain() {
         String sick = follower();
         int before = nodes.log(sick).length();
-        try (Strace slow =
-                Strace.attach(nodes.pid(sick), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=2000000")) {
+        try (Strace slow = Strace.record(
+                nodes.process(sick).pid(), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=2000000")) {
             register();
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(observer.status(sick))
@@ -129,7 +131,7 @@ class DiskFaultClusterTest {
         String current = raftFiles(voter).toString();
 
         // The next call of the thread that renames, which is the one that answers.
-        try (Strace seen = Strace.attach(nodes.pid(voter), "-e", "trace=fsync,sendmsg,writev," + RENAMES)) {
+        try (Strace seen = Strace.record(nodes.process(voter).pid(), "-e", "trace=fsync,sendmsg,writev," + RENAMES)) {
             handOverPast(voter);
             await().atMost(PATIENCE).untilAsserted(() -> {
                 List<String> calls = seen.calls();
@@ -157,7 +159,7 @@ class DiskFaultClusterTest {
 
     private void endsBy(String sick, String calls, String message, String... options) {
         int before = nodes.log(sick).length();
-        try (Strace fault = Strace.attach(nodes.pid(sick), with(options, "-e", "trace=" + calls))) {
+        try (Strace fault = Strace.record(nodes.process(sick).pid(), with(options, "-e", "trace=" + calls))) {
             if (calls.equals("fdatasync")) {
                 register();
             } else {
@@ -171,7 +173,7 @@ class DiskFaultClusterTest {
             assertThat(fault.calls()).as(calls).isNotEmpty();
         }
         // Only now: who traces a process keeps its end from being seen while it holds up a call.
-        assertThat(nodes.awaitEnd(sick, PATIENCE)).as(calls).isEqualTo(DISK_FAILED);
+        assertThat(nodes.awaitExit(sick, PATIENCE)).as(calls).isEqualTo(DISK_FAILED);
         register(); // the others go on
         nodes.start(sick);
         observer.awaitReady();

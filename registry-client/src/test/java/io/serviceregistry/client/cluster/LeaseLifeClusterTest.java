@@ -29,6 +29,7 @@ import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.node.testkit.Shared;
+import io.serviceregistry.testkit.NodeProcesses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -24,6 +24,8 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.grpc.RegistryNameResolverProvider;
 import io.serviceregistry.client.testkit.NamedServer;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.Site;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,7 +65,9 @@ class LivingThroughClusterTest {
     @BeforeEach
     void start() {
         assumeTrue(canListenAt(CLIENT_HOST), CLIENT_HOST + " is no address of this machine: not tested here");
-        nodes = new NodeProcesses(3, directory, "", CLIENT_HOST);
+        nodes = NodeProcesses.planned(3, directory, Site.LOOPBACK)
+                .withClientHost(CLIENT_HOST)
+                .startAndAwait();
         for (String address : nodes.addresses()) {
             InetSocketAddress node = address(address);
             links.add(new ProxiedLink(new InetSocketAddress(CLIENT_HOST, node.getPort()), node));

@@ -17,6 +17,7 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +44,7 @@ class OutageClusterTest {
 
     @BeforeEach
     void startCluster() {
-        nodes = new NodeProcesses(3, directory);
+        nodes = NodeProcesses.started(3, directory);
         observer = new ClusterObserver(nodes);
         client = RegistryClient.builder().addresses(nodes.addresses()).build();
         await().atMost(PATIENCE)

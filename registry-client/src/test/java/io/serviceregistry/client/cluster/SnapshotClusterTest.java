@@ -11,6 +11,7 @@ import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ class SnapshotClusterTest {
 
     @BeforeEach
     void startCluster() {
-        nodes = new NodeProcesses(3, directory, SMALL_LOG);
+        nodes = NodeProcesses.started(3, directory, SMALL_LOG);
         observer = new ClusterObserver(nodes);
         // Two megabytes at once, for nodes that have just been started: what takes long must not end in doubt.
         client = RegistryClient.builder()

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ class SnapshotsUnderFireClusterTest {
 
     @BeforeAll
     void startClusterWithAState() {
-        nodes = new NodeProcesses(3, directory, SNAPSHOTS_ALL_THE_TIME);
+        nodes = NodeProcesses.started(3, directory, SNAPSHOTS_ALL_THE_TIME);
         observer = new ClusterObserver(nodes);
         client = RegistryClient.builder().addresses(nodes.addresses()).build();
         load = new LoggedLoad(client);
@@ -174,11 +175,11 @@ class SnapshotsUnderFireClusterTest {
             for (int install = 1; install <= 2; install++) {
                 load.goOn();
                 watch(() -> files(victim).isWriting());
-                nodes.signal(victim, "STOP");
+                nodes.process(victim).pause();
                 load.pause();
                 exceedWhatIsUnderWay();
                 outlive(victim);
-                nodes.signal(victim, "CONT");
+                nodes.process(victim).resume();
                 int expected = installs + install;
                 watch(() -> installs(victim) >= expected);
             }
@@ -233,7 +234,7 @@ class SnapshotsUnderFireClusterTest {
             files(leader).snapshots().stream().filter(damaged::add).forEach(SnapshotsUnderFireClusterTest::flip);
             return !nodes.isRunning(leader);
         });
-        assertThat(nodes.awaitEnd(leader, PATIENCE)).as("the sender notices").isEqualTo(DISK_FAILED);
+        assertThat(nodes.awaitExit(leader, PATIENCE)).as("the sender notices").isEqualTo(DISK_FAILED);
         awaitReady(victim);
         assertThat(installs(victim)).as("it takes another's").isGreaterThan(installs);
         List<Path> kept = files(leader).snapshots();
@@ -263,7 +264,7 @@ class SnapshotsUnderFireClusterTest {
 
     private void assertRefuses(String id, String... words) {
         nodes.start(id);
-        assertThat(nodes.awaitEnd(id, PATIENCE)).as("exit code of " + id).isEqualTo(DAMAGED);
+        assertThat(nodes.awaitExit(id, PATIENCE)).as("exit code of " + id).isEqualTo(DAMAGED);
         String log = nodes.log(id).strip();
         assertThat(log.substring(log.lastIndexOf('\n') + 1))
                 .startsWith("registry-node: node.data-dir: ")

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.cluster;
 
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ final class ThreeNodes implements AutoCloseable {
     private static final String PATIENT = "disk:\n  failed-after: 12s\n";
 
     private final Path directory = temporaryDirectory();
-    private final NodeProcesses nodes = new NodeProcesses(3, directory, PATIENT);
+    private final NodeProcesses nodes = NodeProcesses.started(3, directory, PATIENT);
     private final ClusterObserver observer = new ClusterObserver(nodes);
     private final RegistryClient client =
             RegistryClient.builder().addresses(nodes.addresses()).build();

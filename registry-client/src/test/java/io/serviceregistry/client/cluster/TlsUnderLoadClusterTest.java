@@ -16,6 +16,8 @@ import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.testkit.Authority;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.NodeFiles;
+import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.Site;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,11 +56,10 @@ class TlsUnderLoadClusterTest {
         authority = new Authority();
         trust(authority);
         renew(authority);
-        nodes = new NodeProcesses(
-                NODES.size(),
-                directory,
-                id -> files(id).section(mode) + "  reload-every: 500ms\n  connection-age: " + CONNECTION_AGE.toSeconds()
-                        + "s\n");
+        nodes = NodeProcesses.planned(NODES.size(), directory, Site.LOOPBACK)
+                .withSettings(id -> files(id).section(mode) + "  reload-every: 500ms\n  connection-age: "
+                        + CONNECTION_AGE.toSeconds() + "s\n")
+                .startAndAwait();
     }
 
     @AfterEach
@@ -92,8 +93,8 @@ class TlsUnderLoadClusterTest {
     private void restartAll(TlsMode next, Application application) {
         mode = next;
         for (String id : NODES) {
-            nodes.signal(id, "TERM");
-            assertThat(nodes.awaitEnd(id, PATIENCE)).as(() -> nodes.log(id)).isZero();
+            nodes.process(id).signal("TERM");
+            assertThat(nodes.awaitExit(id, PATIENCE)).as(() -> nodes.log(id)).isZero();
             nodes.start(id);
             await().atMost(PATIENCE)
                     .ignoreExceptions()
@@ -118,7 +119,7 @@ class TlsUnderLoadClusterTest {
         for (String id : NODES) {
             files(id)
                     .use(issuer.issue(
-                            Authority.request("spiffe://client-test/node/" + id).notAfter(end)));
+                            Authority.request("spiffe://test/node/" + id).notAfter(end)));
         }
         return end;
     }
@@ -130,7 +131,7 @@ class TlsUnderLoadClusterTest {
     }
 
     private NodeFiles files(String id) {
-        return new NodeFiles(directory, "client-test", id);
+        return new NodeFiles(directory, "test", id);
     }
 
     private RegistryClient.Builder client() {

@@ -34,6 +34,21 @@ class FreePortsTest {
                 .noneMatch(port -> port == FreePorts.holderOf(port));
     }
 
+    /** The test kit cannot depend on the node, so it has its own allocator that must reserve the same blocks. */
+    @Test
+    void theTestKitAllocatesFromOtherBlocks() {
+        List<Integer> ofKit = io.serviceregistry.testkit.FreePorts.find(100);
+        List<Integer> blocksOfNode =
+                FreePorts.find(100).stream().map(FreePorts::holderOf).toList();
+
+        assertThat(ofKit).doesNotHaveDuplicates().allSatisfy(port -> {
+            int block = FreePorts.holderOf(port);
+            assertThat(block).isNotEqualTo(port).isNotIn(blocksOfNode);
+            assertThatThrownBy(() -> new ServerSocket(block, 1, InetAddress.getByName("127.0.0.1")))
+                    .isInstanceOf(BindException.class);
+        });
+    }
+
     @Test
     void theyAreNotOfThoseThatTheKernelGivesToWhoeverAsksForAny() throws IOException {
         try (ServerSocket any = new ServerSocket(0)) {

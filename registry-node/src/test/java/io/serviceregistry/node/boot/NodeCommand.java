@@ -3,23 +3,27 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.testkit.ClassArchive;
+import io.serviceregistry.testkit.Member;
+import io.serviceregistry.testkit.NodeJava;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Nodes as processes of their own, of a cluster of one, as they are packaged.
+ * Runs the packaged node as a single-node cluster, for tests of its command line, output streams and exit codes.
  *
- * @param directory for their configurations, their data and what they say
+ * @param directory holds the configuration, data and output
  */
 record NodeCommand(Path directory) {
-    private static final List<String> CLASSES = ClassArchive.flags(Path.of(".."));
+    // Without ExitOnOutOfMemoryError, so that tests see the node's own handling of errors.
+    private static final NodeJava JAVA = NodeJava.ofCheckout(
+                    Path.of("..").toAbsolutePath().normalize())
+            .withFlags(List.of("-XX:TieredStopAtLevel=1", "-Xmx256m"))
+            .withClassArchive();
 
     /** How a process ended. */
     record Ended(int exitCode, List<String> errorLines) {}
@@ -31,16 +35,8 @@ record NodeCommand(Path directory) {
 
     /** A configuration with these ports for clients, nodes and Raft. */
     Path config(String data, List<Integer> ports, String more) throws IOException {
-        String yaml = """
-            cluster:
-              id: test
-              members:
-                - {id: n1, grpc: "127.0.0.1:%d", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}
-            node:
-              id: n1
-              data-dir: %s
-            %s\
-            """.formatted(ports.get(0), ports.get(1), ports.get(2), directory.resolve(data), more);
+        Member member = Member.of("n1", "127.0.0.1", ports);
+        String yaml = member.yaml("test", List.of(member), directory.resolve(data)) + more;
         return Files.writeString(directory.resolve("node.yaml"), yaml);
     }
 
@@ -56,19 +52,9 @@ record NodeCommand(Path directory) {
 
     /** A program to be started; unless told otherwise, its standard output is a pipe. */
     ProcessBuilder command(Class<?> program, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx256m",
-                "--enable-native-access=ALL-UNNAMED",
-                "-Dsun.misc.unsafe.memory.access=allow",
-                "-cp",
-                Path.of("target", "dist", "lib").toAbsolutePath() + "/*:"
-                        + Path.of("target", "test-classes").toAbsolutePath(),
-                program.getName()));
-        command.addAll(1, CLASSES);
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command).redirectError(errors().toFile());
+        NodeJava java = JAVA.withMain(
+                program.getName(), Path.of("target", "test-classes").toAbsolutePath());
+        return new ProcessBuilder(java.command(arguments)).redirectError(errors().toFile());
     }
 
     /** Waits until a node that was just started listens. */

@@ -1,21 +1,21 @@
-package io.serviceregistry.bench.cluster;
+package io.serviceregistry.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Runs short commands of the system and waits for them. */
-final class SystemCommand {
+/** Runs short-lived system commands. */
+public final class SystemCommand {
     private SystemCommand() {}
 
     /**
-     * Runs a command.
+     * Runs a command and waits for it to exit.
      *
-     * @return what it printed
-     * @throws IllegalStateException when it fails, with what it printed
+     * @return its standard output and standard error
+     * @throws IllegalStateException if the exit code is not 0; the message includes the output
      */
-    static String run(List<String> command) {
+    public static String run(List<String> command) {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -23,7 +23,8 @@ final class SystemCommand {
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             int code = process.waitFor();
             if (code != 0) {
-                throw new IllegalStateException(String.join(" ", command) + " ended with " + code + ": " + output);
+                throw new IllegalStateException(
+                        String.join(" ", command) + " exited with code " + code + ": " + output);
             }
             return output;
         } catch (IOException e) {
@@ -34,8 +35,8 @@ final class SystemCommand {
         }
     }
 
-    /** The same for a command written as one line, split at its spaces. */
-    static String run(String line) {
+    /** Like {@link #run(List)}, for a command line that is split at spaces. */
+    public static String run(String line) {
         return run(List.of(line.split(" ")));
     }
 }

@@ -1,0 +1,239 @@
+package io.serviceregistry.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * A cluster of node processes, named n1, n2 and so on, on free ports of this machine. Node {@code n1} has the files
+ * {@code n1.yaml} and {@code n1.log} and the data directory {@code n1} in the cluster's directory.
+ *
+ * <p>Call the {@code with} methods before starting nodes. Only one thread at a time may add, start or stop nodes.
+ */
+public class NodeProcesses implements AutoCloseable {
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final String clusterId;
+    private final Path directory;
+    private final NodeJava java;
+    private final Site site;
+    private final List<Member> members = new ArrayList<>();
+    private final List<UnaryOperator<String>> settings = new ArrayList<>();
+    private final Map<String, ServerProcess> processes = new ConcurrentSkipListMap<>();
+
+    /** Plans a cluster without starting it. */
+    protected NodeProcesses(String clusterId, int nodes, Path directory, NodeJava java, Site site) {
+        this.clusterId = clusterId;
+        this.directory = directory;
+        this.java = java;
+        this.site = site;
+        for (int i = 0; i < nodes; i++) {
+            plan();
+        }
+    }
+
+    /** Plans a cluster for a test without starting it. */
+    public static NodeProcesses planned(int nodes, Path directory, Site site) {
+        return new NodeProcesses("test", nodes, directory.toAbsolutePath(), NodeJava.forTests(), site);
+    }
+
+    /** Starts a cluster for a test on 127.0.0.1 and waits until it listens. */
+    public static NodeProcesses started(int nodes, Path directory) {
+        return started(nodes, directory, "");
+    }
+
+    /** Like {@link #started(int, Path)}, with additional YAML sections in each node's configuration. */
+    public static NodeProcesses started(int nodes, Path directory, String settings) {
+        return planned(nodes, directory, Site.LOOPBACK)
+                .withSettings(id -> settings)
+                .startAndAwait();
+    }
+
+    /** Adds a member to the configuration of nodes that start from now on, and returns its id. Does not start it. */
+    public final String plan() {
+        String id = "n" + (members.size() + 1);
+        members.add(Member.of(id, site.host(id), FreePorts.find(3)));
+        return id;
+    }
+
+    /** Adds YAML sections to the configuration. The function is called with the node id at each start of a node. */
+    public final NodeProcesses withSettings(UnaryOperator<String> sections) {
+        settings.add(sections);
+        return this;
+    }
+
+    /** Enables HTTP on the first {@code nodes} nodes. */
+    public final NodeProcesses withHttp(int nodes) {
+        members.subList(0, nodes)
+                .replaceAll(member -> member.withHttpPort(FreePorts.find(1).get(0)));
+        return this;
+    }
+
+    /** Makes the nodes advertise another host to clients, with the same ports. The caller must run a proxy there. */
+    public final NodeProcesses withClientHost(String host) {
+        members.replaceAll(member -> member.withClientHost(host));
+        return this;
+    }
+
+    public final List<String> ids() {
+        return members.stream().map(Member::id).toList();
+    }
+
+    public final Member member(String id) {
+        return members.get(ids().indexOf(id));
+    }
+
+    /** Returns the gRPC addresses on which the nodes listen, in the order of {@link #ids}. */
+    public final List<String> addresses() {
+        return members.stream().map(Member::grpc).toList();
+    }
+
+    public final String address(String id) {
+        return member(id).grpc();
+    }
+
+    /** Returns the HTTP addresses of the nodes that serve HTTP. */
+    public final List<String> httpAddresses() {
+        return members.stream()
+                .filter(member -> member.httpPort() != 0)
+                .map(Member::http)
+                .toList();
+    }
+
+    /** Starts all nodes and returns immediately. */
+    public final void start() {
+        ids().forEach(this::start);
+    }
+
+    /** Starts a node that is not running and returns immediately. */
+    public final void start(String id) {
+        run(id, java);
+    }
+
+    /**
+     * Starts all nodes and waits until they accept client connections, which they do once the cluster is bootstrapped.
+     * Kills all nodes and throws if one exits or does not listen in time.
+     */
+    public final NodeProcesses startAndAwait() {
+        try {
+            start();
+            long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
+            for (Member member : members) {
+                while (!listens(member)) {
+                    ids().forEach(this::requireRunning);
+                    if (System.nanoTime() - deadlineNanos >= 0) {
+                        throw new IllegalStateException(member.id() + " is not listening: " + log(member.id()));
+                    }
+                    process(member.id()).exitsWithin(POLL_INTERVAL);
+                }
+            }
+            return this;
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Creates the data directory of a node that was never started from a backup. Returns the exit code. */
+    public final int restore(String id, Path backup) {
+        return run(id, java, "--restore", backup.toString()).awaitExit();
+    }
+
+    /** Exports the Raft log of a stopped node to a file. Returns the exit code. */
+    public final int exportLog(String id, Path file) {
+        return run(id, java.asShipped(), "--export-log", file.toString()).awaitExit();
+    }
+
+    /** Returns the most recently started process of a node. */
+    public final ServerProcess process(String id) {
+        ServerProcess process = processes.get(id);
+        if (process == null) {
+            throw new IllegalArgumentException("id: " + id + " (expected: one of " + processes.keySet() + ')');
+        }
+        return process;
+    }
+
+    /** Sends SIGKILL to a node and waits for it to exit. */
+    public final void kill(String id) {
+        process(id).kill();
+    }
+
+    public final boolean isRunning(String id) {
+        return process(id).isAlive();
+    }
+
+    /** Waits for a node to exit by itself and returns its exit code. Throws if the timeout elapses first. */
+    public final int awaitExit(String id, Duration timeout) {
+        return process(id).awaitExit(timeout);
+    }
+
+    public final Path dataDirectory(String id) {
+        return directory.resolve(id);
+    }
+
+    public final Path logFile(String id) {
+        return directory.resolve(id + ".log");
+    }
+
+    /** Returns the output of all processes of a node so far. */
+    public final String log(String id) {
+        try {
+            return Files.readString(logFile(id));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Kills all running nodes. */
+    @Override
+    public final void close() {
+        ServerProcess.killAll(
+                processes.values().stream().filter(ServerProcess::isAlive).toList());
+    }
+
+    private ServerProcess run(String id, NodeJava program, String... arguments) {
+        StringBuilder yaml = new StringBuilder(member(id).yaml(clusterId, members, dataDirectory(id)));
+        settings.forEach(sections -> yaml.append(sections.apply(id)).append('\n'));
+        Path config = directory.resolve(id + ".yaml");
+        try {
+            Files.createDirectories(directory);
+            Files.writeString(config, yaml);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<String> command = new ArrayList<>(program.command("--config", config.toString()));
+        command.addAll(List.of(arguments));
+        processes.put(id, ServerProcess.start(id, site.command(id, command), directory, logFile(id)));
+        return process(id);
+    }
+
+    private void requireRunning(String id) {
+        process(id).exitCode().ifPresent(code -> {
+            throw new IllegalStateException(id + " exited with code " + code + ": " + log(id));
+        });
+    }
+
+    private static boolean listens(Member member) {
+        return accepts(member.host(), member.grpcPort())
+                && (member.httpPort() == 0 || accepts(member.host(), member.httpPort()));
+    }
+
+    private static boolean accepts(String host, int port) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}
