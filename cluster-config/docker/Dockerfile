@@ -25,6 +25,7 @@ FROM ${JRE_IMAGE} AS runtime
 RUN echo 'registry:x:10001:10001:service registry:/nonexistent:/usr/sbin/nologin' >> /etc/passwd \
     && echo 'registry:x:10001:' >> /etc/group
 WORKDIR /opt/registry
+COPY LICENSE NOTICE ./
 # So that Java can read and write names of files with umlauts, whatever the base image sets.
 ENV LC_ALL=C.UTF-8
 
