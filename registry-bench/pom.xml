@@ -16,6 +16,7 @@
   <description>Load against real clusters, peers side by side, and fault runs with their checkers.</description>
 
   <properties>
+    <java.module.name>io.serviceregistry.bench</java.module.name>
     <!-- Each puts load on a cluster, and judges how that bears it. -->
     <cluster.test.forks>1</cluster.test.forks>
   </properties>

@@ -15,6 +15,7 @@
   <description>Operator commands and the local cluster; runs the node from its distribution, as a process.</description>
 
   <properties>
+    <java.module.name>io.serviceregistry.cli</java.module.name>
     <!-- Each starts clusters as users do, which takes all processors. -->
     <cluster.test.forks>1</cluster.test.forks>
   </properties>

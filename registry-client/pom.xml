@@ -14,6 +14,10 @@
   <name>Service registry: client</name>
   <description>The library that applications embed.</description>
 
+  <properties>
+    <java.module.name>io.serviceregistry.client</java.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.serviceregistry</groupId>

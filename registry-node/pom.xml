@@ -14,6 +14,10 @@
   <name>Service registry: node</name>
   <description>The server: one replicated state machine, and the doors to it.</description>
 
+  <properties>
+    <java.module.name>io.serviceregistry.node</java.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.serviceregistry</groupId>

@@ -14,6 +14,10 @@
   <name>Service registry: schemas</name>
   <description>Public, peer and log schemas and the code generated from them; no logic.</description>
 
+  <properties>
+    <java.module.name>io.serviceregistry.proto</java.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -15,6 +15,7 @@
   <description>Registers applications of Spring Boot 3 and 4, and finds others for Spring Cloud.</description>
 
   <properties>
+    <java.module.name>io.serviceregistry.spring</java.module.name>
     <!-- As Spring Boot 3 has them: the parent's versions would win over its dependency management. -->
     <gson.version>2.13.2</gson.version>
     <logback.version>1.5.34</logback.version>

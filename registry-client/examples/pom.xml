@@ -15,6 +15,10 @@
   <name>Service registry: examples</name>
   <description>Two services that find each other through the registry: how to embed the client.</description>
 
+  <properties>
+    <java.module.name>io.serviceregistry.examples</java.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.serviceregistry</groupId>

@@ -16,6 +16,7 @@
   <description>The tests of the starter once more, with Spring Boot 4. Nothing to use.</description>
 
   <properties>
+    <java.module.name>io.serviceregistry.spring.boot4</java.module.name>
     <!-- As Spring Boot 4 has them: the parent's versions would win over its dependency management. -->
     <gson.version>2.13.2</gson.version>
     <jspecify.version>1.0.1</jspecify.version>
