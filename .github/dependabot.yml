@@ -1,0 +1,39 @@
+version: 2
+updates:
+  # Major versions get a pull request each.
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: weekly
+    commit-message:
+      prefix: build
+    groups:
+      maven:
+        update-types: [minor, patch]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
+    commit-message:
+      prefix: build
+    groups:
+      actions:
+        patterns: ['*']
+  - package-ecosystem: docker
+    directory: /cluster-config/docker
+    schedule:
+      interval: weekly
+    commit-message:
+      prefix: build
+    groups:
+      docker:
+        patterns: ['*']
+  - package-ecosystem: npm
+    directories: [/.ci/lint, /.ci/fleets]
+    schedule:
+      interval: weekly
+    commit-message:
+      prefix: build
+    groups:
+      npm:
+        patterns: ['*']
