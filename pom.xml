@@ -688,6 +688,8 @@
             <version>3.11.2</version>
             <configuration>
               <doclint>none</doclint>
+              <!-- Use the class path: a module name would select the module path, where the Ratis jars are invalid. -->
+              <legacyMode>true</legacyMode>
               <quiet>true</quiet>
             </configuration>
             <executions>
