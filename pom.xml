@@ -459,7 +459,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.0</version>
+          <!-- Since 3.16 it also notices dependencies that an earlier build changed. -->
+          <version>3.16.0</version>
           <configuration>
             <!-- The lint profile runs every check, as an error. -->
             <showWarnings>false</showWarnings>
