@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The outcomes that docs/runbooks.md has for a slow or failing disk, on real nodes, by faults in their system calls. */
@@ -42,8 +42,8 @@ class DiskFaultClusterTest {
         client = cluster.client();
     }
 
-    @BeforeAll
-    static void traceIfThatIsAllowed() {
+    @BeforeEach // Surefire does not report the tests of a class that is aborted as a whole
+    void traceIfThatIsAllowed() {
         Strace.missing().ifPresent(reason -> abort("strace cannot trace processes: " + reason));
     }
 

@@ -163,7 +163,8 @@ class ReleasedDataClusterTest {
 
     /** A restored registry counts on from far ahead, and renews whoever was alive. */
     private static String withoutCounts(String answers) {
-        return answers.replaceAll("(?m)^ *([a-z]+_revision|[a-z]+_at_millis|since_millis|renewals): \\d+\n", "");
+        return answers.replaceAll("(?m)^ *([a-z]+_revision|[a-z]+_at_millis|renewals): \\d+\n", "")
+                .replaceAll("since_millis: \\d+", "since_millis: set");
     }
 
     private static List<Instance> instances(NodesInOneJvm nodes, String namespace, String service) {

@@ -128,7 +128,7 @@ class SmallRegistryClusterTest {
 
         // If these leases expired later, they would change the revision during another test of the shared cluster.
         for (String body : registered) {
-            post(leader, "/deregister", body);
+            assertThat(post(leader, "/deregister", body).statusCode()).isEqualTo(200);
         }
     }
 
