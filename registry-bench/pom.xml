@@ -128,7 +128,11 @@
             <configuration>
               <target>
                 <dependset>
-                  <srcfileset dir="${project.basedir}/src/main/proto"/>
+                  <sources>
+                    <fileset dir="${project.basedir}/src/main/proto"/>
+                    <!-- Deleting a schema changes only the time of its directory. -->
+                    <dirset dir="${project.basedir}/src/main/proto"/>
+                  </sources>
                   <targetfileset dir="${project.build.directory}">
                     <include name="generated-sources/protobuf/**"/>
                     <include name="protobuf-maven-plugin/**/incremental-build-cache/**"/>
