@@ -127,11 +127,20 @@ class CiScheduleTest {
 
     @Test
     void aPrefixSelectsItsLanesAndAnUnknownNameIsRejected() throws Exception {
-        assertThat(run("bash .ci/run long first").lanes()).containsExactly("long-a", "long-b", "first");
+        assertThat(run("bash .ci/run long first long-a").lanes()).containsExactly("long-a", "long-b", "first");
 
         Run unknown = run("bash .ci/run lon");
         assertThat(unknown.exitCode()).isOne();
         assertThat(unknown.output()).contains("unknown lane 'lon'");
+    }
+
+    @Test
+    void aMalformedBudgetIsRejectedBeforeAnyLaneRuns() throws Exception {
+        Run run = run(": >ran; CI_MINUTES=35m bash .ci/run");
+
+        assertThat(run.exitCode()).isOne();
+        assertThat(run.output()).contains("CI_MINUTES is '35m'");
+        assertThat(run.lanes()).isEmpty();
     }
 
     private Run run(String script) throws Exception {
