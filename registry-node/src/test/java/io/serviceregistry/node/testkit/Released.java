@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Files that releases left behind, in {@code src/test/resources/released} of each module: what was promised, so that a test
  * can hold today's code against it. Names are in files of all releases, data in a folder for each.
  *
- * <p>Only {@code -Dreleased.write=RELEASE} writes any, with the code of that release; see CONTRIBUTING.md.
+ * <p>Only {@code -Dreleased.write=RELEASE} writes any, with the code of that release; see docs/releasing.md.
  */
 public final class Released {
     private static final Path FOLDER = Path.of("src/test/resources/released");

@@ -35,8 +35,8 @@ public final class Seeds {
             property.accept(seed);
         } catch (AssertionError | RuntimeException failure) {
             throw new AssertionError(
-                    "seed " + seed + " broke it; to do the same again: mvn verify -pl registry-node -am -Dtest=None"
-                            + " -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test="
+                    "seed " + seed + " broke it; to do the same again: mvn verify -Dcluster -Dgroups='any() | none()'"
+                            + " -pl registry-node -am -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test="
                             + test.getSimpleName() + " -Dseed=" + seed,
                     failure);
         }
