@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to one thread.
  */
-public final class SharedValues {
+final class SharedValues {
     /** A power of two, far more than there are common values: a million that occur once replace each of those 60 times. */
     private static final int SLOTS = 1 << 14;
 
@@ -36,7 +36,7 @@ public final class SharedValues {
     private final @Nullable Probe[] probes = new @Nullable Probe[SLOTS];
 
     /** An equal entry, in whose commands the parts that the state will keep are shared. */
-    public Entry in(Entry entry) {
+    Entry in(Entry entry) {
         List<LoggedCommand> same = new ArrayList<>(entry.commands().size());
         entry.commands().forEach(command -> same.add(in(command)));
         return new Entry(entry.proposerTerm(), entry.timeMillis(), same, entry.wallMillis());

@@ -1,7 +1,6 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.codec.EntryCodec;
-import io.serviceregistry.node.codec.SharedValues;
+import io.serviceregistry.node.codec.CommittedEntries;
 import io.serviceregistry.node.codec.SnapshotFile;
 import io.serviceregistry.node.codec.UnknownCommandException;
 import io.serviceregistry.node.core.command.Entry;
@@ -55,7 +54,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private @Nullable SnapshotInstall install;
     private final EntryReading reading;
     private final TermOrderGuard order;
-    private final SharedValues shared = new SharedValues();
+    private final CommittedEntries entries = new CommittedEntries();
     private volatile RaftServer.@Nullable Division division;
     private volatile @Nullable RaftStorage stored;
     private volatile @Nullable VoteFile votes;
@@ -222,12 +221,12 @@ final class RatisStateMachine extends BaseStateMachine {
     private void apply(LogEntryProto logged, @Nullable PendingEntry own) {
         var data = logged.getStateMachineLogEntry().getLogData();
         Entry entry = reading.read(
-                logged.getTerm(), own != null ? own.entry() : EntryCodec.decode(data.asReadOnlyByteBuffer()));
+                logged.getTerm(), entries.read(data.asReadOnlyByteBuffer(), own == null ? null : own.entry()));
         updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
         StateImage image = applier.apply(
                 logged.getTerm(),
                 logged.getIndex(),
-                shared.in(entry),
+                entry,
                 own == null ? null : own.results(),
                 isCommitted(logged.getIndex() + 1));
         snapshots.applied(image, data.size());

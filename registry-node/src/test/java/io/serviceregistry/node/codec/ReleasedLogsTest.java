@@ -59,11 +59,12 @@ class ReleasedLogsTest {
 
     private static void replay(int log, DataInputStream in) throws IOException {
         RegistryState state = new RegistryState(StateImage.empty());
+        CommittedEntries committed = new CommittedEntries();
         int entries = in.readInt();
         for (int index = 1; index <= entries; index++) {
             long term = in.readLong();
             byte[] bytes = in.readNBytes(in.readInt());
-            apply(state, term, index, EntryCodec.decode(ByteBuffer.wrap(bytes)));
+            apply(state, term, index, committed.read(ByteBuffer.wrap(bytes), null));
             assertThat(state.digest())
                     .as("digest of log %d after entry %d", log, index)
                     .isEqualTo(in.readLong());
@@ -82,13 +83,14 @@ class ReleasedLogsTest {
             for (long seed = 1; seed <= LOGS; seed++) {
                 RandomLog log = new RandomLog(seed);
                 RegistryState state = new RegistryState(StateImage.empty());
+                CommittedEntries committed = new CommittedEntries();
                 out.writeInt(ENTRIES);
                 for (int index = 1; index <= ENTRIES; index++) {
                     RandomLog.LogEntry next = log.next(state.image());
                     Entry entry = new Entry(
                             next.header().proposerTerm(), next.header().timeMillis(), loggable(next.commands()));
-                    apply(state, next.header().term(), index, entry);
                     byte[] bytes = EntryCodec.encode(entry);
+                    apply(state, next.header().term(), index, committed.read(ByteBuffer.wrap(bytes), null));
                     out.writeLong(next.header().term());
                     out.writeInt(bytes.length);
                     out.write(bytes);

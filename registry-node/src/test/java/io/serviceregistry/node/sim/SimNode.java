@@ -1,6 +1,8 @@
 package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.agreement.OwnState;
+import io.serviceregistry.node.codec.CommittedEntries;
+import io.serviceregistry.node.codec.EntryCodec;
 import io.serviceregistry.node.core.command.Entry;
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.FeatureLevel;
@@ -25,6 +27,7 @@ import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.watch.WatchFilter;
 import io.serviceregistry.node.watch.WatchLimits;
 import io.serviceregistry.node.watch.WatchStart;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +47,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
     /** A comparison every second or two. */
     static final int COMPARE_EVERY = 20;
 
+    private final CommittedEntries entries = new CommittedEntries();
     private final SimCluster cluster;
     private final SimWorld world;
     private final String id;
@@ -156,6 +160,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         if (entry == null) {
             now = applier.skipTo(logged.term(), logged.index());
         } else {
+            entry = entries.read(ByteBuffer.wrap(EntryCodec.encode(entry)), promise == null ? null : entry);
             state.expect(entry);
             now = applier.apply(logged.term(), logged.index(), entry, promise == null ? null : promise.results(), more);
         }
