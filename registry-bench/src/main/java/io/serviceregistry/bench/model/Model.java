@@ -29,6 +29,7 @@ public final class Model {
     private static final long MAX_TIME_STEP_MILLIS = 1_000;
     private static final int WIDE_OVERRIDES_LEVEL = 2;
     private static final int RIGHTS_LEVEL = 4;
+    private static final int CONDITIONAL_REGISTRATION_LEVEL = 6;
 
     private final State state = new State();
     private final Storms storms = new Storms(state);
@@ -77,12 +78,14 @@ public final class Model {
             return stopped.get();
         }
         Step step = new Step(state, storms, looks, grants);
-        Outcome outcome = step.perform(command);
+        LoggedCommand applied =
+                state.level < CONDITIONAL_REGISTRATION_LEVEL ? Requests.unconditional(command) : command;
+        Outcome outcome = step.perform(applied);
         moveForgottenUntil();
         state.revision += step.changedAnything() ? 1 : 0;
         Told told = new Told(place, state.revision, state.nowMillis);
         if (command.hasRequest()) {
-            requests.remember(command, told, outcome);
+            requests.remember(applied, told, outcome);
         }
         return new Effect(command, place, told, outcome, true, step.changes());
     }
@@ -96,8 +99,7 @@ public final class Model {
             case REGISTER ->
                 Checks.levelOf(
                         command.getRegister().getSpec().getChecksList(),
-                        command.getRegister().getSpec().hasOrigin()
-                                || command.getRegister().getExpectedRevision() != 0);
+                        command.getRegister().getSpec().hasOrigin());
             case UPDATE ->
                 Checks.levelOf(
                         command.getUpdate().getChecks().getChecksList(),

@@ -27,7 +27,18 @@ final class Requests {
     /** Whether a remembered request came with this command; taken for granted where only a snapshot tells of it. */
     boolean isSame(LoggedCommand again) {
         LoggedCommand first = state.commands.get(key(again.getRequest()));
-        return first == null || plain(first).equals(plain(again));
+        return first == null
+                || plain(first).equals(plain(again))
+                || plain(first).equals(plain(unconditional(again)));
+    }
+
+    /** Returns a registration without its expected revision, and any other command as it is. */
+    static LoggedCommand unconditional(LoggedCommand command) {
+        return command.hasRegister()
+                ? command.toBuilder()
+                        .setRegister(command.getRegister().toBuilder().clearExpectedRevision())
+                        .build()
+                : command;
     }
 
     private static LoggedCommand plain(LoggedCommand command) {

@@ -158,7 +158,7 @@ class ModelAgreesWithNodeTest {
                 ? new LoggedCommand(
                         command.request(),
                         command.notAfterMillis(),
-                        new RegisterInstance(register.spec(), register.condition(), 0))
+                        new RegisterInstance(register.spec(), register.condition(), 0, register.expectedRevision()))
                 : command;
     }
 

@@ -46,7 +46,11 @@ final class SharedValues {
         if (logged.command() instanceof RegisterInstance register) {
             return with(
                     logged,
-                    new RegisterInstance(in(register.spec()), register.condition(), register.previousLeaseId()));
+                    new RegisterInstance(
+                            in(register.spec()),
+                            register.condition(),
+                            register.previousLeaseId(),
+                            register.expectedRevision()));
         }
         if (logged.command() instanceof UpdateInstance update
                 && (update.metadata() != null || update.checks() != null)) {

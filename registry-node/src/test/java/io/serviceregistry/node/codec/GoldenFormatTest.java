@@ -149,6 +149,27 @@ class GoldenFormatTest {
     }
 
     @Test
+    void level6AddsNoFields() throws IOException {
+        assertSnapshotOfLevel(6);
+    }
+
+    /** The next test shows that these entries have every field of the schema. */
+    @Test
+    void everyFieldOfEveryCommandReachesApply() {
+        CommittedEntries committed = new CommittedEntries();
+        for (Entry proposed : List.of(entry(), higherEntry(), entryWithRights(), entryWithProbes())) {
+            byte[] logged = EntryCodec.encode(proposed);
+
+            assertThat(committed.read(ByteBuffer.wrap(logged), proposed))
+                    .as("on the leader")
+                    .isEqualTo(proposed);
+            assertThat(committed.read(ByteBuffer.wrap(logged), null))
+                    .as("on a follower")
+                    .isEqualTo(proposed);
+        }
+    }
+
+    @Test
     void everyFieldOfTheSchemaIsInTheGoldenFiles() throws IOException {
         Set<String> reachable = new TreeSet<>();
         addFields(io.serviceregistry.proto.log.v1.Entry.getDescriptor(), reachable, new TreeSet<>());

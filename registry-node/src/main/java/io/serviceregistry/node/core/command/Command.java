@@ -34,6 +34,11 @@ public sealed interface Command extends Fingerprint.Part
         return FeatureLevel.FIRST;
     }
 
+    /** Returns this command without the fields that a state of the given feature level ignores. */
+    default Command asAppliedAt(int featureLevel) {
+        return this;
+    }
+
     /** The right that its caller needs; null for a command that the nodes alone make. */
     default @Nullable Need need() {
         return null;

@@ -13,7 +13,8 @@ import io.serviceregistry.node.core.model.Origin;
  *
  * @param condition when to refuse
  * @param previousLeaseId the caller's former lease with {@link Condition#PREVIOUS_LEASE}, else 0
- * @param expectedRevision the instance must be there with this revision; 0 asks for nothing
+ * @param expectedRevision the instance must be there with this revision; 0 asks for nothing. Ignored below
+ *     {@link FeatureLevel#CONDITIONAL_REGISTRATION}
  */
 public record RegisterInstance(InstanceSpec spec, Condition condition, long previousLeaseId, long expectedRevision)
         implements Command {
@@ -47,7 +48,14 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
     public int requiredLevel() {
         boolean plain =
                 spec.origin().equals(Origin.NONE) && spec.checks().stream().allMatch(Check::isPlain);
-        return plain && expectedRevision == 0 ? FeatureLevel.FIRST : FeatureLevel.PROBES;
+        return plain ? FeatureLevel.FIRST : FeatureLevel.PROBES;
+    }
+
+    @Override
+    public Command asAppliedAt(int featureLevel) {
+        return expectedRevision != 0 && featureLevel < FeatureLevel.CONDITIONAL_REGISTRATION
+                ? new RegisterInstance(spec, condition, previousLeaseId)
+                : this;
     }
 
     @Override

@@ -20,8 +20,11 @@ public final class FeatureLevel {
     /** Since this level checks are dated, may have probes and may remove their instance; and an instance may have an origin. */
     public static final int PROBES = 5;
 
+    /** Since this level apply checks the expected revision of a registration. Lower levels log it, but ignore it. */
+    public static final int CONDITIONAL_REGISTRATION = 6;
+
     /** The highest level that this version understands. A level is never given another meaning. */
-    public static final int NEWEST = PROBES;
+    public static final int NEWEST = CONDITIONAL_REGISTRATION;
 
     private FeatureLevel() {}
 }

@@ -111,9 +111,11 @@ public final class RegistryState implements ReplicatedState {
             return execute(command, here);
         }
         RememberedRequest remembered = requests.find(request);
-        long fingerprint = new Fingerprint(0).add(command.command()).value();
+        long fingerprint = fingerprint(command, featureLevel);
         if (remembered != null) {
+            // The first attempt may have been applied before the feature level was raised.
             return remembered.fingerprint() == fingerprint
+                            || remembered.fingerprint() == fingerprint(command, FeatureLevel.FIRST)
                     ? new Applied(remembered.result(), null)
                     : rejected(here, Rejection.REQUEST_ID_REUSED, 0);
         }
@@ -130,6 +132,10 @@ public final class RegistryState implements ReplicatedState {
         Applied applied = execute(command, here);
         requests.remember(request, fingerprint, applied.result(), settings.requestWindowMillis());
         return applied;
+    }
+
+    private static long fingerprint(LoggedCommand logged, int level) {
+        return new Fingerprint(0).add(logged.command().asAppliedAt(level)).value();
     }
 
     private Applied execute(LoggedCommand command, Position here) {
@@ -149,7 +155,7 @@ public final class RegistryState implements ReplicatedState {
                 featureLevel,
                 here,
                 term);
-        Outcome outcome = command.command().accept(execution);
+        Outcome outcome = command.command().asAppliedAt(featureLevel).accept(execution);
         settings = execution.settings();
         moveForgottenUntil();
         graceUntilMillis = execution.graceUntilMillis();
