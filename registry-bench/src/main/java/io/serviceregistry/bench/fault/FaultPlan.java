@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
  * @param pace how many times the usual rate writers and readers of keys go at, 1 to 20
  * @param stopAtFirst end with the first violation rather than go on
  * @param secure TLS and rights, with certificates renewed and tokens revoked all the while; of runs on a {@link Stage}
+ * @param httpWriters concurrent writers through the Consul, Eureka and REST APIs too; of runs on a {@link Stage}
  * @param java the nodes
  * @param settings more sections of the nodes' configuration, as YAML; may be empty
  * @param directory an empty or new directory for configurations, logs and data
@@ -32,6 +33,7 @@ public record FaultPlan(
         int pace,
         boolean stopAtFirst,
         boolean secure,
+        boolean httpWriters,
         NodeJava java,
         String settings,
         Path directory) {
@@ -55,7 +57,7 @@ public record FaultPlan(
 
     /** A moderate load on three nodes, and no faults. */
     public static FaultPlan of(long seed, NodeJava java, Path directory) {
-        return new FaultPlan(seed, 3, 0, 0, 0, 200, 90, 1, false, false, java, "", directory);
+        return new FaultPlan(seed, 3, 0, 0, 0, 200, 90, 1, false, false, false, java, "", directory);
     }
 
     /** The nodes of the cluster: n1 and on. */
@@ -76,6 +78,7 @@ public record FaultPlan(
                 pace,
                 stopAtFirst,
                 secure,
+                httpWriters,
                 java,
                 settings,
                 directory);
@@ -84,7 +87,20 @@ public record FaultPlan(
     /** The same, ending with the first violation. */
     public FaultPlan stoppingAtFirst() {
         return new FaultPlan(
-                seed, nodes, kills, pauses, isolations, kept, late, pace, true, secure, java, settings, directory);
+                seed,
+                nodes,
+                kills,
+                pauses,
+                isolations,
+                kept,
+                late,
+                pace,
+                true,
+                secure,
+                httpWriters,
+                java,
+                settings,
+                directory);
     }
 
     /** The same with or without TLS and rights. */
@@ -100,6 +116,26 @@ public record FaultPlan(
                 pace,
                 stopAtFirst,
                 newSecure,
+                httpWriters,
+                java,
+                settings,
+                directory);
+    }
+
+    /** Returns this plan with {@link HttpWriters}. */
+    public FaultPlan withHttpWriters() {
+        return new FaultPlan(
+                seed,
+                nodes,
+                kills,
+                pauses,
+                isolations,
+                kept,
+                late,
+                pace,
+                stopAtFirst,
+                secure,
+                true,
                 java,
                 settings,
                 directory);
@@ -118,6 +154,7 @@ public record FaultPlan(
                 pace,
                 stopAtFirst,
                 secure,
+                httpWriters,
                 java,
                 settings,
                 directory);
@@ -136,6 +173,7 @@ public record FaultPlan(
                 pace,
                 stopAtFirst,
                 secure,
+                httpWriters,
                 java,
                 settings,
                 directory);
@@ -154,6 +192,7 @@ public record FaultPlan(
                 newPace,
                 stopAtFirst,
                 secure,
+                httpWriters,
                 java,
                 settings,
                 directory);
@@ -172,6 +211,7 @@ public record FaultPlan(
                 pace,
                 stopAtFirst,
                 secure,
+                httpWriters,
                 java,
                 settings,
                 directory.resolve(name));
@@ -190,6 +230,7 @@ public record FaultPlan(
                 pace,
                 stopAtFirst,
                 secure,
+                httpWriters,
                 java,
                 newSettings,
                 directory);

@@ -39,7 +39,7 @@ public final class FaultsCommand implements Callable<Integer> {
 
     /** What a run does. */
     enum Name {
-        LEADER((command, plan, progress) -> FaultRun.run(plan, Scenario.leader(plan), progress)),
+        LEADER((command, plan, progress) -> FaultRun.run(plan.withHttpWriters(), Scenario.leader(plan), progress)),
         OUTAGE((command, plan, progress) -> FaultRun.run(plan, Scenario.outage(), progress)),
         CHURN((command, plan, progress) -> ChurnRun.run(plan, command.lasts(), progress)),
         POWER((command, plan, progress) -> FaultRun.run(plan, Scenario.power(command.cuts), progress)),

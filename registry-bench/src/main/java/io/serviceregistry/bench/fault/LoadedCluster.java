@@ -48,6 +48,9 @@ final class LoadedCluster extends WatchedCluster implements Ground {
     private static RegistryCluster planned(FaultPlan plan, Surroundings surroundings) {
         RegistryCluster cluster =
                 new RegistryCluster(plan.nodes(), plan.directory(), plan.java(), plan.settings(), surroundings.site());
+        if (plan.httpWriters()) {
+            cluster.withHttp().withSettings(id -> HttpWriters.SETTINGS);
+        }
         return plan.secure() ? cluster.withTls(CONNECTION_AGE).withRights() : cluster;
     }
 

@@ -51,6 +51,7 @@ final class RecordedLoad implements AutoCloseable {
     private final int pace;
     private final Recorder history;
     private final Optional<RevokedTokens> tokens;
+    private final Optional<HttpWriters> httpWriters;
     private final List<MixedClient> clients = new ArrayList<>();
     private final Map<String, Readers> readers = new LinkedHashMap<>();
     private final List<Watcher> watchers = new ArrayList<>();
@@ -106,6 +107,9 @@ final class RecordedLoad implements AutoCloseable {
                     random,
                     history.watch(watchers.size() + 1)));
         }
+        httpWriters = plan.httpWriters()
+                ? Optional.of(new HttpWriters(new HttpCalls(cluster, seeds.split())))
+                : Optional.empty();
     }
 
     private void add(List<NodeCalls> nodes, BusyServices services, Duration maxThink, SplittableRandom seeds) {
@@ -116,6 +120,7 @@ final class RecordedLoad implements AutoCloseable {
     void start() {
         clients.forEach(threads::execute);
         tokens.ifPresent(threads::execute);
+        httpWriters.ifPresent(threads::execute);
         watchers.forEach(Watcher::open);
         var unused = readTimer.scheduleAtFixedRate(
                 () -> readers.values().forEach(Readers::read),
@@ -174,6 +179,7 @@ final class RecordedLoad implements AutoCloseable {
     private void stopAsking() {
         clients.forEach(MixedClient::stop);
         tokens.ifPresent(RevokedTokens::stop);
+        httpWriters.ifPresent(HttpWriters::stop);
         threads.shutdown();
         readTimer.shutdown();
     }
@@ -214,6 +220,10 @@ final class RecordedLoad implements AutoCloseable {
             violations.addAll(result.violations());
             // No promise was seen broken; but nobody is to take it for judged either.
             List<String> skipped = new ArrayList<>(report.skipped());
+            httpWriters.ifPresent(writers -> {
+                violations.addAll(writers.violations());
+                writers.report(counts, skipped);
+            });
             result.undecided().forEach(what -> skipped.add("UNDECIDED " + what));
             return new Report(violations, skipped, counts);
         } catch (IOException e) {

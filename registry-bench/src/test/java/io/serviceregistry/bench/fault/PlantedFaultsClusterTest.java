@@ -75,6 +75,14 @@ class PlantedFaultsClusterTest {
     }
 
     @Test
+    void writesThatOverwriteEachOtherAreFound() {
+        mustBeFound(
+                "the expected revision of a registration is ignored",
+                "AckedMeansDurable",
+                plan("UNCONDITIONAL_REGISTRATIONS").withHttpWriters().withFaults(1, 0, 0));
+    }
+
+    @Test
     void decisionsOfAnOldTermAreHarmlessWithTheCheck() {
         long beganNanos = System.nanoTime();
         assertThat(violations(plan("HELD_BACK_DECISIONS").withFaults(2, 3, 0))).isEmpty();

@@ -49,6 +49,13 @@ public final class PlantedMain {
                 return PlantedRaft.withLateForces(settings, surroundings);
             }
         },
+        /** The expected revision of a registration is lost between the log and apply. */
+        UNCONDITIONAL_REGISTRATIONS {
+            @Override
+            public RatisNode raft(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
+                return PlantedRaft.withUnconditionalRegistrations(settings, surroundings);
+            }
+        },
         /** Linearizable reads are confirmed by Ratis' read index instead of our barrier. */
         RATIS_READS {
             @Override

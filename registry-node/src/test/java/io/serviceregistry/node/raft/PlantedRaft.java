@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.Entry;
 import io.serviceregistry.node.core.command.ExpireLeases;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.ReadBarrier;
 import io.serviceregistry.node.replication.Views;
@@ -115,6 +116,26 @@ public final class PlantedRaft {
     /** A member that takes every entry, and every expiry in it, for one of the term it is logged under. */
     public static RatisNode withoutTermCheck(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         return member(settings, surroundings, RatisProperties.of(settings), PlantedRaft::current);
+    }
+
+    /** Returns a member that drops the expected revision of each registration before apply. */
+    public static RatisNode withUnconditionalRegistrations(RaftSettings settings, RaftSurroundings surroundings)
+            throws IOException {
+        return member(
+                settings,
+                surroundings,
+                RatisProperties.of(settings),
+                (term, entry) -> new Entry(
+                        entry.proposerTerm(),
+                        entry.timeMillis(),
+                        entry.commands().stream()
+                                .map(logged -> new LoggedCommand(
+                                        logged.request(),
+                                        logged.notAfterMillis(),
+                                        logged.command().asAppliedAt(FeatureLevel.PROBES),
+                                        logged.caller()))
+                                .toList(),
+                        entry.wallMillis()));
     }
 
     private static RatisNode member(
