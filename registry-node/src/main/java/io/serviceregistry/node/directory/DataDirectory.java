@@ -93,6 +93,8 @@ public final class DataDirectory implements AutoCloseable {
     private static void beginRestore(Path root) throws IOException, StartException {
         Path mark = root.resolve(UNFINISHED);
         if (Files.notExists(mark)) {
+            // A restore that was killed while it wrote the mark has left only this file.
+            Files.deleteIfExists(root.resolve(UNFINISHED + ".tmp"));
             List<String> found = content(root).stream()
                     .map(file -> String.valueOf(file.getFileName()))
                     .toList();

@@ -91,6 +91,12 @@ class RestoreClusterTest {
             assertThat(content(killed)).as("killed after %s ms", afterMillis).isEqualTo(whole);
         }
         assertThat(unfinished).as("kills within the restore itself").isPositive();
+
+        // A random kill rarely hits the moment at which the mark is written.
+        Path killedAtMark = Files.createDirectory(directory.resolve("killed-at-mark"));
+        Files.createFile(killedAtMark.resolve(MARK + ".tmp"));
+        assertThat(restore(nodes, killedAtMark, backup).exitCode()).isZero();
+        assertThat(content(killedAtMark)).isEqualTo(whole);
     }
 
     private static void awaitMark(Path data, Process process) {
