@@ -114,6 +114,7 @@ public final class RatisNode implements Electorate {
         this.names = new MemberNames(surroundings.movedTo());
         Parameters parameters = NodeRpc.parameters(names, surroundings.tls(), surroundings.clock());
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
+            builder.intercept(new DuplicateAppendGuard(this::division));
             builder.intercept(new UnforcedEntries(() -> division().getRaftLog()));
             builder.intercept(new LateChunks(() -> division().getInfo().getCurrentTerm()));
             interceptors.forEach(builder::intercept);

@@ -19,6 +19,8 @@
  *       <td>UnforcedEntriesClusterTest</td><td>-</td></tr>
  *   <tr><td>An entry whose acknowledgement was lost is committed only with a later entry</td><td>{@code replication.Proposer}</td>
  *       <td>LostAnswersClusterTest</td><td>-</td></tr>
+ *   <tr><td>A retransmitted append reverts a later membership change</td><td>{@link DuplicateAppendGuard}</td>
+ *       <td>DuplicateAppendClusterTest</td><td>-</td></tr>
  *   <tr><td>A late chunk of a snapshot brings former members back</td><td>{@link LateChunks}</td>
  *       <td>LateChunksClusterTest</td><td>-</td></tr>
  *   <tr><td>A follower that got a chunk of a snapshot out of its place never stands again</td><td>{@link ChunkOrder}</td>
