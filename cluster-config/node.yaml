@@ -3,8 +3,9 @@
 # the node says which and does not start.
 #
 # Durations are whole numbers with their units: 500ms, 5s, 10m, 1h30m, 7d. Sizes too: 512KB, 64MB, 1GB, in powers of
-# 1,024. The file is one YAML document in UTF-8. Put names in quotes that look like numbers or like yes and no: without
-# them YAML makes 1.1 of 1.10.
+# 1,024. The file is one YAML document in UTF-8. Every value is read as it is typed: 010 is the name 010 or the number
+# ten. Only null and ~ mean unset, and no variable is expanded. A key that takes several values accepts a list, [a, b], or
+# a text with commas between them. The node logs a warning at its start for each value whose meaning is doubtful.
 #
 # An environment variable overrides each key: its path in capitals, with REGISTRY_ before it and an underscore for every
 # dot and dash, such as REGISTRY_NODE_ID or REGISTRY_RAFT_SNAPSHOT_SIZE. The members are one variable:
@@ -162,14 +163,14 @@ budget:
 
 # A line of JSON for each change that a caller asks this node for.
 audit:
-  # Without a file the lines go to audit.log in the data directory, while the registry is closed.
+  # Without a file the lines go to audit.log in the data directory, while the registry is closed. "off" means no file.
   file: ""
   # At this size the file becomes FILE.1, in place of the former one.
   max-size: 64MB                # 16KB..1024GB
 
 # The probes that nodes run. Whoever may register an instance can have them send a request to its endpoints.
 checks:
-  # What is probed only if named here, with commas between; the same on every node. A check of such an address is critical otherwise.
+  # What is probed only if listed here; the same on every node. A check of such an address is critical otherwise.
   #   loopback     127.0.0.0/8, ::1, 0.0.0.0 and ::
   #   link-local   169.254.0.0/16, fe80::/10, and other well-known metadata addresses of clouds
   #   nodes        the ports of this cluster's nodes, on their machines
@@ -185,8 +186,8 @@ eureka:
   port: 0                       # 0..65535
   # The one namespace that these clients see.
   namespace: default
-  # All servers of a Eureka cluster to replicate with, the same on every node, with commas between them:
-  # http://user:password@eureka-1:8761/eureka
+  # All servers of a Eureka cluster to replicate with, the same on every node:
+  # ["http://user:password@eureka-1:8761/eureka", "http://user:password@eureka-2:8761/eureka"]
   peers: ""
 
 # For clients of Consul: /v1/agent, /v1/catalog, /v1/health and /v1/status. KV, sessions and Connect are not served.
@@ -223,7 +224,7 @@ dns:
   enabled: false
   port: 8600                    # 1..65535
   namespace: default
-  # Names are SERVICE.service.DOMAIN. Up to 8, with commas between them. A resolver before the nodes must forward whole names, without
+  # Names are SERVICE.service.DOMAIN. A list of up to 8. A resolver before the nodes must forward whole names, without
   # strict QNAME minimisation: api.service.consul is NXDOMAIN even where shop.api.service.consul exists.
   # The nodes are no service: try the door with a question for the SOA of the domain, not for consul.service.consul.
   domain: consul

@@ -18,7 +18,17 @@ public record AuditConfig(Path file, boolean always, long maxBytes) {
     }
 
     static AuditConfig read(ConfigValues values, Path dataDir) {
-        Optional<Path> named = values.findFile(FILE);
+        String text = values.text(FILE);
+        boolean off = text.matches("(?i)off|false|no|none|disabled?");
+        if (off) {
+            values.warn(
+                    FILE + ": " + text + " is read as unset: only a closed registry is audited, into audit.log in the"
+                            + " data directory (for a file of that name, write ./" + text + ')');
+        } else if (text.matches("(?i)on|true|yes|enabled?")) {
+            values.warn(
+                    FILE + ": " + text + " is read as the name of a file (expected: a path, such as ./" + text + ')');
+        }
+        Optional<Path> named = off ? Optional.empty() : values.findFile(FILE);
         return new AuditConfig(
                 named.orElse(dataDir.resolve("audit.log")), named.isPresent(), values.size("audit.max-size"));
     }

@@ -29,7 +29,7 @@ public record ChecksConfig(Set<Allowance> allowed) {
                     .filter(each -> each.word().equalsIgnoreCase(word.replace('_', '-')))
                     .findFirst()
                     .orElseThrow(() -> new ConfigException(
-                            ALLOW, word, "any of loopback, link-local, nodes, with commas between them"));
+                            ALLOW, word, "any of loopback, link-local, nodes, as a list or with commas between them"));
         }
     }
 
@@ -38,9 +38,6 @@ public record ChecksConfig(Set<Allowance> allowed) {
     }
 
     static ChecksConfig read(ConfigValues values) {
-        return new ChecksConfig(Stream.of(values.text(ALLOW).split("[,\\s]+"))
-                .filter(word -> !word.isEmpty())
-                .map(Allowance::of)
-                .collect(Collectors.toSet()));
+        return new ChecksConfig(values.list(ALLOW).stream().map(Allowance::of).collect(Collectors.toSet()));
     }
 }

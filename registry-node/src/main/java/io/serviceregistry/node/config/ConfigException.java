@@ -1,13 +1,15 @@
 package io.serviceregistry.node.config;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The configuration cannot be used. The message is one line that names the key, the value and the rule. */
+/**
+ * The configuration cannot be used. The message is one line that names the key, the value and the rule. It never contains the
+ * credentials or the query of a URL, nor the content of a misplaced list or section.
+ */
 public final class ConfigException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
-
-    private static final int MAX_SHOWN = 100;
 
     private final @Nullable String key;
 
@@ -25,12 +27,21 @@ public final class ConfigException extends IllegalArgumentException {
         return Optional.ofNullable(key);
     }
 
-    /** What is no text is a number, or a part of the file, in which texts are quoted already. */
+    /** Masks the credentials and the query of URLs in a text from the user, also of malformed ones. */
+    static String redacted(String text) {
+        int at = text.lastIndexOf('@');
+        int scheme = text.indexOf("://");
+        String masked = at < 0
+                ? text
+                : text.substring(0, scheme >= 0 && scheme < at ? scheme + 3 : 0) + "***" + text.substring(at);
+        int query = masked.indexOf('?');
+        return scheme < 0 || query < 0 ? masked : masked.substring(0, query) + "?***";
+    }
+
     private static String shown(Object value) {
-        String text = value.toString();
-        if (value instanceof String) {
-            return Quoted.of(text);
+        if (value instanceof JsonNode node) {
+            return node.isArray() ? "a list" : node.isObject() ? "a mapping" : "a single value";
         }
-        return text.length() > MAX_SHOWN ? text.substring(0, MAX_SHOWN) + "..." : text;
+        return value instanceof String text ? Quoted.of(redacted(text)) : value.toString();
     }
 }

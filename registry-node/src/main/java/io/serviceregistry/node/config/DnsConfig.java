@@ -3,7 +3,6 @@ package io.serviceregistry.node.config;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * The section {@code dns}.
@@ -55,8 +54,8 @@ public record DnsConfig(
     static DnsConfig read(ConfigValues values) {
         return new DnsConfig(
                 DoorConfig.read("dns", values),
-                Stream.of(values.text(DOMAIN).toLowerCase(Locale.ROOT).split(","))
-                        .map(domain -> domain.strip().replaceAll("^\\.|\\.$", ""))
+                values.list(DOMAIN).stream()
+                        .map(domain -> domain.toLowerCase(Locale.ROOT).replaceAll("^\\.|\\.$", ""))
                         .toList(),
                 ConsulConfig.read(values).datacenter(),
                 values.duration(TTL),

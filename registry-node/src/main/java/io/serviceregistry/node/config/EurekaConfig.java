@@ -1,7 +1,6 @@
 package io.serviceregistry.node.config;
 
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The section {@code eureka}.
@@ -24,8 +23,7 @@ public record EurekaConfig(DoorConfig door, List<ServerUrl> peers) {
     static EurekaConfig read(ConfigValues values) {
         return new EurekaConfig(
                 DoorConfig.read("eureka", values),
-                Stream.of(values.text(PEERS).split("[,\\s]+"))
-                        .filter(url -> !url.isEmpty())
+                values.list(PEERS).stream()
                         .map(url -> ServerUrl.parse(PEERS, url))
                         .distinct()
                         .toList());

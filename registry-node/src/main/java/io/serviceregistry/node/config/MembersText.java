@@ -38,7 +38,7 @@ final class MembersText {
         for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
             String name = names.next();
             if (!KEYS.contains(name)) {
-                throw NodeConfigLoader.unknownKey(
+                throw ConfigSources.unknownKey(
                         key + "." + name,
                         KEYS.stream().map(known -> key + "." + known).sorted().toList());
             }

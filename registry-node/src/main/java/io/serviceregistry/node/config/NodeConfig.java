@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Everything an operator sets for one node.
  *
- * @param misreadNames what YAML makes another name of, and the node goes by; one line each, for the log
+ * @param inputWarnings about values whose meaning is doubtful; one line each, for the log
  */
 public record NodeConfig(
         ClusterConfig cluster,
@@ -30,9 +30,9 @@ public record NodeConfig(
         DnsConfig dns,
         StopConfig stop,
         LogConfig log,
-        List<String> misreadNames) {
+        List<String> inputWarnings) {
     public NodeConfig {
-        misreadNames = List.copyOf(misreadNames);
+        inputWarnings = List.copyOf(inputWarnings);
         if (cluster.find(node.id()).isEmpty()) {
             List<String> ids = cluster.members().stream().map(Member::id).toList();
             throw new ConfigException("node.id", node.id(), "one of the cluster.members " + ids);
@@ -70,24 +70,31 @@ public record NodeConfig(
 
     /** What works, but is probably not meant; one line each, for the log. */
     public List<String> warnings() {
-        List<String> warnings = new ArrayList<>(misreadNames);
+        List<String> warnings = new ArrayList<>(inputWarnings);
         int voters = cluster.members().size();
         if (voters % 2 == 0) {
             warnings.add("cluster.members: " + voters + " members survive the loss of no more nodes than "
                     + (voters - 1) + " would (better: 1, 3 or 5)");
         }
-        if (!tls.mode().takesTls() && tls.cert().isPresent()) {
-            warnings.add("tls.cert is set, but tls.mode is off: nothing is encrypted");
+        if (!tls.mode().takesTls()) {
+            tls.findKeyWithFile()
+                    .ifPresent(key -> warnings.add(key + " is set, but tls.mode is off: nothing is encrypted"));
         }
         if (auth.closed() && tls.mode().takesPlaintext()) {
             warnings.add(
                     "auth.mode is closed, but tls.mode is not required: whoever reaches the ports peer and raft needs no rights");
         }
         if (!eureka.door().enabled() && !eureka.peers().isEmpty()) {
-            warnings.add("eureka.peers is set, but eureka.enabled is false: nothing is replicated");
+            warnings.add(
+                    "eureka.peers is set, but eureka.enabled is false: nothing is replicated (set eureka.enabled: true)");
         }
         if (!consul.door().enabled() && consul.bridge().isPresent()) {
-            warnings.add("consul.bridge is set, but consul.enabled is false: nothing is copied");
+            warnings.add(
+                    "consul.bridge is set, but consul.enabled is false: nothing is copied (set consul.enabled: true)");
+        }
+        if (consul.bridge().filter(url -> url.userInfo().contains("://")).isPresent()) {
+            warnings.add(
+                    "consul.bridge seems to have several URLs, but takes one: all text before the last host is sent as the token");
         }
         return warnings;
     }

@@ -1,30 +1,19 @@
 package io.serviceregistry.node.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Reads the configuration of a node from a YAML file; environment variables override it key by key.
  *
- * <p>Strict: what is not known, doubled, or of the wrong kind is an error, because a setting that was meant and does not
- * hold is found in production. The variable of a key is its path in capitals with {@code REGISTRY_} before it and an
- * underscore for every dot and dash. The environment belongs to others too, so a variable that is no key is ignored,
- * unless it looks like a slip of the pen. What is empty, in either, is not set.
+ * <p>Every value is read as the text that was typed. The variable of a key is its path in capitals, with the prefix {@code REGISTRY_} and
+ * an underscore for every dot and dash.
  */
 public final class NodeConfigLoader {
-    private final Map<String, String> environment;
-    private final Map<String, String> texts = new HashMap<>();
-    private final MisreadNames misreadNames = new MisreadNames();
-    private @Nullable List<Member> members;
-
-    private NodeConfigLoader(Map<String, String> environment) {
-        this.environment = environment;
-    }
+    private NodeConfigLoader() {}
 
     /**
      * Reads a file.
@@ -48,117 +37,16 @@ public final class NodeConfigLoader {
      * @throws ConfigException with a message for the operator, in one line
      */
     public static NodeConfig parse(String yaml, Map<String, String> environment) {
-        NodeConfigLoader loader = new NodeConfigLoader(environment);
-        loader.readFile(yaml);
-        loader.readEnvironment();
-        try {
-            return loader.build();
-        } catch (ConfigException e) {
-            throw loader.withVariable(e);
-        }
+        return new LegacyScalars(yaml, environment).resolve(NodeConfigLoader::build);
     }
 
-    static ConfigException unknownKey(String key, Iterable<String> known) {
-        String hint = ConfigKeys.nearest(key, known)
-                .map(nearest -> " (did you mean " + nearest + "?)")
-                .orElse("");
-        return new ConfigException(key, key + ": no such key" + hint);
-    }
-
-    private void readFile(String yaml) {
-        YamlDocument document = YamlDocument.parse(yaml);
-        JsonNode root = document.root();
-        if (root.isMissingNode()) {
-            return;
-        }
-        if (!root.isObject()) {
-            throw new ConfigException("the file", root, "sections such as cluster and node");
-        }
-        root.properties().forEach(section -> readSection(section.getKey(), section.getValue()));
-        misreadNames.find(document);
-    }
-
-    private void readSection(String name, JsonNode section) {
-        if (!ConfigKeys.sections().contains(name)) {
-            throw unknownKey(name, ConfigKeys.sections());
-        }
-        if (section.isNull()) {
-            return; // all its keys are comments
-        }
-        if (!section.isObject()) {
-            throw new ConfigException(name, section, "a section with keys of its own");
-        }
-        section.properties().forEach(field -> readKey(name + "." + field.getKey(), field.getValue()));
-    }
-
-    private void readKey(String key, JsonNode value) {
-        if (!ConfigKeys.DEFAULTS.containsKey(key)) {
-            throw unknownKey(key, ConfigKeys.DEFAULTS.keySet());
-        }
-        if (value.isNull()) {
-            return; // nothing behind the colon
-        }
-        if (key.equals(ConfigKeys.MEMBERS)) {
-            members = MembersText.fromFile(value);
-        } else if (!value.isValueNode()) {
-            throw new ConfigException(key, value, "a single value");
-        } else {
-            texts.put(key, value.asText().strip());
-        }
-    }
-
-    private void readEnvironment() {
-        Map<String, String> keys = new HashMap<>();
-        ConfigKeys.DEFAULTS.keySet().forEach(key -> keys.put(ConfigKeys.variable(key), key));
-        environment.forEach((variable, value) -> {
-            String key = keys.get(variable);
-            if (key != null) {
-                override(key, value);
-            } else if (variable.startsWith("REGISTRY_")) {
-                ConfigKeys.nearest(variable, keys.keySet())
-                        .filter(nearest -> ConfigKeys.distance(variable, nearest) <= 2)
-                        .ifPresent(nearest -> {
-                            throw new ConfigException(
-                                    null, variable + ": no such variable (did you mean " + nearest + "?)");
-                        });
-            }
-        });
-    }
-
-    private void override(String key, String value) {
-        if (value.isBlank() && !key.equals(ConfigKeys.BIND_HOST)) {
-            return; // a variable that is handed on and not set
-        }
-        misreadNames.forget(key);
-        if (key.equals(ConfigKeys.MEMBERS)) {
-            try {
-                members = MembersText.fromVariable(value);
-            } catch (ConfigException e) {
-                throw withVariable(e);
-            }
-        } else {
-            texts.put(key, value.strip());
-        }
-    }
-
-    /** Says so when the value at fault comes from the environment. */
-    private ConfigException withVariable(ConfigException e) {
-        String key = e.key().orElse("");
-        String variable = ConfigKeys.variable(key.startsWith(ConfigKeys.MEMBERS) ? ConfigKeys.MEMBERS : key);
-        return environment.getOrDefault(variable, "").isBlank()
-                ? e
-                : new ConfigException(key, e.getMessage() + ", from " + variable);
-    }
-
-    private NodeConfig build() {
-        ConfigValues values = new ConfigValues(texts);
+    private static NodeConfig build(ConfigSources sources, List<String> scalarWarnings) {
+        ConfigValues values = sources.values();
         String clusterId = values.text("cluster.id");
-        if (members == null) {
-            values.text(ConfigKeys.MEMBERS); // says that it is missing
-        }
+        List<Member> members = sources.members();
         Path dataDir = values.directory("node.data-dir");
         return new NodeConfig(
-                new ClusterConfig(clusterId, members == null ? List.of() : members),
+                new ClusterConfig(clusterId, members),
                 new SelfConfig(
                         values.text("node.id"),
                         dataDir,
@@ -220,6 +108,9 @@ public final class NodeConfigLoader {
                 new LogConfig(
                         LogConfig.format("log.format", values.text("log.format")),
                         LogConfig.level("log.level", values.text("log.level"))),
-                misreadNames.settle(dataDir, values));
+                Stream.of(scalarWarnings, values.warnings(), DoubtfulValues.warnings(sources))
+                        .flatMap(List::stream)
+                        .map(Quoted::message)
+                        .toList());
     }
 }

@@ -34,9 +34,18 @@ public record ServerUrl(boolean https, Address address, String path, String user
         String port = Objects.requireNonNullElse(form.group(4), https ? ":443" : ":80");
         return new ServerUrl(
                 https,
-                Address.parse(key, form.group(3) + port),
+                address(key, form.group(3) + port),
                 Objects.requireNonNullElse(form.group(5), "").replaceFirst("(?<!/)/++$", ""),
                 decoded(Objects.requireNonNullElse(form.group(2), "")));
+    }
+
+    /** If the host was left out, user and password look like host and port, so they are not repeated either. */
+    private static Address address(String key, String text) {
+        try {
+            return Address.parse(key, text);
+        } catch (ConfigException e) {
+            throw new ConfigException(key, key + " has an invalid host or port (expected: " + Address.RULE + ')');
+        }
     }
 
     /** A plus, and a percent sign that encodes nothing, stand for themselves. */

@@ -33,6 +33,14 @@ public record TlsConfig(
         Range.check("tls.connection-age", connectionAge, "5s", "24h");
     }
 
+    /** Returns the first key that names a file. */
+    Optional<String> findKeyWithFile() {
+        return cert.map(file -> CERT)
+                .or(() -> key.map(file -> KEY))
+                .or(() -> ca.map(file -> CA))
+                .or(() -> nodesCa.map(file -> NODES_CA));
+    }
+
     private static void require(TlsMode mode, String key, Optional<Path> file) {
         if (mode.takesTls() && file.isEmpty()) {
             throw new ConfigException(

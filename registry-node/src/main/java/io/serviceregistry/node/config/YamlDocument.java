@@ -1,92 +1,174 @@
 package io.serviceregistry.node.config;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
- * The one document of a YAML file.
- *
- * @param root what it says; missing when that is nothing
- * @param written its single values as they are written, for YAML makes 1.1 of 1.10, 8 of 010 and false of no
+ * The single document of a YAML file. Every scalar is the text that was typed, or null: YAML 1.1 itself would convert 1.10 to 1.1, 010
+ * to 8 and no to false. Places are named like keys, such as {@code cluster.members[0].id}.
  */
-record YamlDocument(JsonNode root, Map<JsonPointer, String> written) {
+final class YamlDocument {
+    /** A scalar that YAML 1.1 converts to another text. */
+    record Conversion(String typed, String converted) {}
+
+    private static final int MAX_DEPTH = 16; // the format has four levels
+    private static final Set<String> STANDARD_TAGS = Set.of("str", "int", "float", "bool", "null", "map", "seq");
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final YAMLMapper YAML = YAMLMapper.builder()
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .build();
 
+    private final Set<String> convert;
+    private final Map<String, Conversion> conversions = new LinkedHashMap<>();
+    private final Map<String, String> tags = new LinkedHashMap<>();
+    private JsonNode root = MissingNode.getInstance();
+
+    private YamlDocument(Set<String> convert) {
+        this.convert = convert;
+    }
+
     /**
-     * Reads the text of a file.
+     * Parses the text of a file.
      *
-     * @throws ConfigException when it is no YAML, more than one document, or refers to itself
+     * @param convert the places that get the value of YAML 1.1 instead of the typed text
+     * @throws ConfigException if the text is not YAML, or has several documents or an alias
      */
-    static YamlDocument parse(String yaml) {
-        try {
-            return new YamlDocument(root(yaml), written(yaml));
+    static YamlDocument parse(String yaml, Set<String> convert) {
+        YamlDocument document = new YamlDocument(convert);
+        try (YAMLParser parser = YAML.getFactory().createParser(yaml)) {
+            document.read(parser);
+            return document;
         } catch (JsonProcessingException e) {
-            var at = e.getLocation();
-            String place = at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ";
-            throw new ConfigException(
-                    null, place + e.getOriginalMessage().strip().replaceAll("\\s+", " ") + unseen(yaml));
+            throw new ConfigException(null, syntaxError(e) + invisibleCharacter(yaml));
         } catch (IOException e) {
             throw new ConfigException(null, "cannot be read: " + e.getMessage());
         }
     }
 
-    /** Spaces that came with a copy from a web page or a word processor are none to YAML, and nobody sees them. */
-    private static String unseen(String yaml) {
+    /** Returns a missing node for an empty file. */
+    JsonNode root() {
+        return root;
+    }
+
+    Map<String, Conversion> conversions() {
+        return conversions;
+    }
+
+    /** Returns the custom tags, such as {@code !env}, by place. They have no effect. */
+    Map<String, String> tags() {
+        return tags;
+    }
+
+    private void read(YAMLParser parser) throws IOException {
+        while (parser.nextToken() != null) {
+            int line = line(parser);
+            JsonNode document = value(parser, "", 0);
+            if (document.isNull()) {
+                continue; // only a line ---
+            }
+            if (!root.isMissingNode()) {
+                throw new ConfigException(
+                        null, "line " + line + ": a second document, after a line '---' (expected: one)");
+            }
+            root = document;
+        }
+    }
+
+    private JsonNode value(YAMLParser parser, String place, int depth) throws IOException {
+        if (depth > MAX_DEPTH) {
+            throw new ConfigException(
+                    null, "line " + line(parser) + ": nested too deeply (expected: at most " + MAX_DEPTH + " levels)");
+        }
+        if (parser.isCurrentAlias()) { // the parser would return its name as the value
+            throw new ConfigException(
+                    null,
+                    "line " + line(parser) + ": *" + parser.getText()
+                            + " refers to another place (expected: the value itself)");
+        }
+        if (parser.hasToken(JsonToken.START_OBJECT)) {
+            ObjectNode object = NODES.objectNode();
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String name = parser.currentName();
+                parser.nextToken();
+                object.set(name, value(parser, place.isEmpty() ? name : place + '.' + name, depth + 1));
+            }
+            return object;
+        }
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            ArrayNode array = NODES.arrayNode();
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                array.add(value(parser, place + '[' + array.size() + ']', depth + 1));
+            }
+            return array;
+        }
+        return scalar(parser, place);
+    }
+
+    private JsonNode scalar(YAMLParser parser, String place) throws IOException {
+        String tag = parser.getTypeId();
+        if (tag != null && !tag.isEmpty() && !STANDARD_TAGS.contains(tag.replace("tag:yaml.org,2002:", ""))) {
+            tags.put(place, tag);
+        }
+        if (parser.hasToken(JsonToken.VALUE_NULL)) {
+            return NODES.nullNode();
+        }
+        String typed = parser.getText();
+        String converted = converted(parser, typed);
+        if (!converted.equals(typed)) {
+            conversions.put(place, new Conversion(typed, converted));
+        }
+        return NODES.textNode(convert.contains(place) ? converted : typed);
+    }
+
+    private static String converted(YAMLParser parser, String typed) throws IOException {
+        try {
+            return YAML.<JsonNode>readTree(parser).asText();
+        } catch (JsonProcessingException e) {
+            return typed; // resembles a number but is none, such as .inf
+        }
+    }
+
+    private static int line(YAMLParser parser) {
+        return parser.currentTokenLocation().getLineNr();
+    }
+
+    /** The full message of the YAML parser quotes lines of the file, which may contain a password. */
+    private static String syntaxError(JsonProcessingException e) {
+        if (e.getCause() instanceof MarkedYAMLException yaml) {
+            var at = yaml.getProblemMark();
+            String context = yaml.getContextMark() == null || yaml.getContext() == null
+                    ? ""
+                    : ", " + yaml.getContext() + " from line "
+                            + (yaml.getContextMark().getLine() + 1);
+            return "line " + (at.getLine() + 1) + ", column " + (at.getColumn() + 1) + ": " + yaml.getProblem()
+                    + context;
+        }
+        var at = e.getLocation();
+        return (at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ")
+                + ConfigException.redacted(e.getOriginalMessage().strip().replaceAll("\\s+", " "));
+    }
+
+    /** Text that is copied from a web page or a word processor may contain spaces that YAML does not recognize. */
+    private static String invisibleCharacter(String yaml) {
         Matcher space = Pattern.compile("[\\p{Cf}\\p{Z}&&[^ ]]").matcher(yaml);
         return space.find()
                 ? "; line " + yaml.substring(0, space.start()).split("\\R", -1).length + " has a character "
                         + space.group() + " that looks like a space or nothing"
                 : "";
-    }
-
-    /** The mapper alone would leave out all that comes after the first document. */
-    private static JsonNode root(String yaml) throws IOException {
-        JsonNode root = MissingNode.getInstance();
-        try (JsonParser parser = YAML.createParser(yaml)) {
-            while (parser.nextToken() != null) {
-                int line = parser.currentTokenLocation().getLineNr();
-                JsonNode document = YAML.readTree(parser);
-                if (document.isNull()) {
-                    continue; // nothing but a line ---
-                }
-                if (!root.isMissingNode()) {
-                    throw new ConfigException(
-                            null, "line " + line + ": a second document, after a line '---' (expected: one)");
-                }
-                root = document;
-            }
-        }
-        return root;
-    }
-
-    private static Map<JsonPointer, String> written(String yaml) throws IOException {
-        Map<JsonPointer, String> written = new HashMap<>();
-        try (YAMLParser parser = YAML.getFactory().createParser(yaml)) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token.isScalarValue()) {
-                    if (parser.isCurrentAlias()) { // the parser would give its name for a value
-                        throw new ConfigException(
-                                null,
-                                "line " + parser.currentTokenLocation().getLineNr() + ": *" + parser.getText()
-                                        + " refers to another place (expected: the value itself)");
-                    }
-                    written.put(parser.getParsingContext().pathAsPointer(), parser.getText());
-                }
-            }
-        }
-        return written;
     }
 }

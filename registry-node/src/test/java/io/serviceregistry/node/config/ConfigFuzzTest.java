@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.testkit.Fuzz;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,6 +21,7 @@ class ConfigFuzzTest {
               id: n1 # this one
               data-dir: /nowhere/n1
             raft: {snapshot-interval: 1h30m, snapshot-size: 64MiB, snapshot-entries: 100_000}
+            dns: {port: 0x35, domain: [a, "b,c"]}
             tls: {mode: required, cert: n1.pem, key: n1.key, ca: ca.pem}
             """;
 
@@ -34,7 +36,7 @@ class ConfigFuzzTest {
                 getClass(),
                 "a: [\"\\U0001F600\\u00e4\\x41\", !!binary YQ==, !!int 0x1F, !!float 1_0.5e3, 1:30]\n",
                 ConfigException.class,
-                YamlDocument::parse);
+                text -> YamlDocument.parse(text, Set.of()));
     }
 
     @Test

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A wrong key or value is refused, and the message says where it stands and what is expected. */
 class WrongConfigTest {
@@ -22,8 +23,8 @@ class WrongConfigTest {
                         "raft.elction-timeout-min",
                         "no such key",
                         "raft.election-timeout-min"),
-                List.of("raft: 5", "raft: 5", "section"),
-                List.of("raft: {request-timeout: [1s]}", "raft.request-timeout", "[\"1s\"]", "a single value"),
+                List.of("raft: 5", "raft: a single value", "section"),
+                List.of("raft: {request-timeout: [1s]}", "raft.request-timeout", "a list", "a single value"),
                 List.of("---\nlease: {tick: 1h}", "line 9", "a second document", "expected: one"),
                 List.of("lease: {tick: &t 50ms, grace: *t}", "line 8", "*t", "the value itself"),
                 List.of("lease: {tick: 50ms, tick: 60ms}", "line 8", "Duplicate field 'tick'"),
@@ -112,6 +113,36 @@ class WrongConfigTest {
                 .hasMessageContaining(message);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "eureka: 'http://u:SECRET@a'",
+                "eureka: {peers: [{url: 'http://a', password: SECRET}]}",
+                "eureka: {peers: http://a, http://u:SECRET@b}",
+                "eureka: {peers: ['u:SECRET@a']}",
+                "eureka:\n  peers: \"http://u:SECRET@a",
+                "eureka:\n  peers: http://u:SECRET@a: b",
+                "eureka: {namespace: 'http://u:SECRET@a'}",
+                "consul: {bridge: ['http://:SECRET@a']}",
+                "consul: {bridge: {token: SECRET}}",
+                "consul: {bridge:SECRET}",
+                "consul: {bridge: 'http://u:73942816'}",
+                "tls: {key: [SECRET]}",
+                "auth: {jwt-issuer: i, jwt-audience: a, jwt-keys: 'http://h/keys?token=SECRET'}",
+                "auth: {jwt-issuer: i, jwt-audience: a, jwt-keys: 'https://u:SECRET @h/keys'}"
+            })
+    void noMessagePrintsASecret(String yaml) {
+        assertThatThrownBy(() -> NodeConfigLoader.parse(LEAST + yaml, Map.of()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageNotContainingAny("SECRET", "73942816");
+    }
+
+    @Test
+    void aFileThatIsNoConfigurationIsNotPrinted() {
+        assertThatThrownBy(() -> NodeConfigLoader.parse("SECRET", Map.of()))
+                .hasMessage("the file: a single value (expected: sections such as cluster and node)");
+    }
+
     @Test
     void wrongMemberInTheFileIsToldByItsPlace() {
         assertThatThrownBy(() -> NodeConfigLoader.parse(LEAST.replace("raft: \"127", "rft: \"127"), Map.of()))
@@ -119,7 +150,7 @@ class WrongConfigTest {
         assertThatThrownBy(() -> NodeConfigLoader.parse(LEAST.replace(", peer: \"127.0.0.1:7701\"", ""), Map.of()))
                 .hasMessage("cluster.members[0].peer is missing");
         assertThatThrownBy(() -> NodeConfigLoader.parse(LEAST.replace("{id: n1", "{id: {}"), Map.of()))
-                .hasMessageContaining("cluster.members[0].id: {} (expected: a single value)");
+                .hasMessageContaining("cluster.members[0].id: a mapping (expected: a single value)");
     }
 
     @Test

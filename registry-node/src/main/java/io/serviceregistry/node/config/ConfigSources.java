@@ -1,0 +1,156 @@
+package io.serviceregistry.node.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.serviceregistry.node.config.YamlDocument.Conversion;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of a YAML file, overridden key by key by environment variables.
+ *
+ * <p>An unknown or duplicate key in the file is an error. Other programs share the environment, so an unknown variable is ignored unless
+ * it looks like a typing error. An empty value counts as unset.
+ */
+final class ConfigSources {
+    private final Map<String, String> environment;
+    private final YamlDocument document;
+    private final Map<String, JsonNode> values = new LinkedHashMap<>();
+    private final Set<String> overridden = new HashSet<>();
+    private @Nullable List<Member> members;
+
+    /** Reads both sources. The places in {@code convert} get the value of YAML 1.1 instead of the typed text. */
+    ConfigSources(String yaml, Map<String, String> environment, Set<String> convert) {
+        this.environment = environment;
+        document = YamlDocument.parse(yaml, convert);
+        readFile(document.root());
+        readEnvironment();
+    }
+
+    static ConfigException unknownKey(String key, Iterable<String> known) {
+        String hint = ConfigKeys.nearest(key, known)
+                .map(nearest -> " (did you mean " + nearest + "?)")
+                .orElse("");
+        return new ConfigException(key, ConfigException.redacted(firstWord(key)) + ": no such key" + hint);
+    }
+
+    /** Without a space after its colon, or in a file of variables, the value becomes part of the key. */
+    private static String firstWord(String key) {
+        return key.replaceFirst("(?s)([:=]).+", "$1...");
+    }
+
+    ConfigValues values() {
+        return new ConfigValues(values);
+    }
+
+    List<Member> members() {
+        if (members == null) {
+            throw ConfigValues.missing(ConfigKeys.MEMBERS);
+        }
+        return members;
+    }
+
+    Map<String, Conversion> conversions() {
+        return inEffect(document.conversions());
+    }
+
+    Map<String, String> tags() {
+        return inEffect(document.tags());
+    }
+
+    /** Names the variable if the value at fault comes from the environment. */
+    ConfigException withVariable(ConfigException e) {
+        String place = e.key().orElse("");
+        String variable = ConfigKeys.variable(keyOf(place));
+        return environment.getOrDefault(variable, "").isBlank()
+                ? e
+                : new ConfigException(place, e.getMessage() + ", from " + variable);
+    }
+
+    private <T> Map<String, T> inEffect(Map<String, T> byPlace) {
+        Map<String, T> left = new LinkedHashMap<>(byPlace);
+        left.keySet().removeIf(place -> overridden.contains(keyOf(place)));
+        return left;
+    }
+
+    private static String keyOf(String place) {
+        int index = place.indexOf('[');
+        return index < 0 ? place : place.substring(0, index);
+    }
+
+    private void readFile(JsonNode root) {
+        if (root.isMissingNode()) {
+            return;
+        }
+        if (!root.isObject()) {
+            throw new ConfigException("the file", root, "sections such as cluster and node");
+        }
+        root.properties().forEach(section -> readSection(section.getKey(), section.getValue()));
+    }
+
+    private void readSection(String name, JsonNode section) {
+        if (!ConfigKeys.sections().contains(name)) {
+            throw unknownKey(name, ConfigKeys.sections());
+        }
+        if (section.isNull()) {
+            return; // all its keys are commented out
+        }
+        if (!section.isObject()) {
+            throw new ConfigException(name, section, "a section with keys of its own");
+        }
+        section.properties().forEach(field -> readKey(name + "." + field.getKey(), field.getValue()));
+    }
+
+    private void readKey(String key, JsonNode value) {
+        if (!ConfigKeys.DEFAULTS.containsKey(key)) {
+            throw unknownKey(key, ConfigKeys.DEFAULTS.keySet());
+        }
+        if (value.isNull()) {
+            return;
+        }
+        if (key.equals(ConfigKeys.MEMBERS)) {
+            members = MembersText.fromFile(value);
+        } else {
+            values.put(key, value);
+        }
+    }
+
+    private void readEnvironment() {
+        Map<String, String> keys = new HashMap<>();
+        ConfigKeys.DEFAULTS.keySet().forEach(key -> keys.put(ConfigKeys.variable(key), key));
+        environment.forEach((variable, value) -> {
+            String key = keys.get(variable);
+            if (key != null) {
+                override(key, value);
+            } else if (variable.startsWith("REGISTRY_")) {
+                ConfigKeys.nearest(variable, keys.keySet())
+                        .filter(nearest -> ConfigKeys.distance(variable, nearest) <= 2)
+                        .ifPresent(nearest -> {
+                            throw new ConfigException(
+                                    null, variable + ": no such variable (did you mean " + nearest + "?)");
+                        });
+            }
+        });
+    }
+
+    private void override(String key, String value) {
+        if (value.isBlank() && !key.equals(ConfigKeys.BIND_HOST)) {
+            return; // a variable that is passed through but not set
+        }
+        overridden.add(key);
+        if (key.equals(ConfigKeys.MEMBERS)) {
+            try {
+                members = MembersText.fromVariable(value);
+            } catch (ConfigException e) {
+                throw withVariable(e);
+            }
+        } else {
+            values.put(key, TextNode.valueOf(value));
+        }
+    }
+}

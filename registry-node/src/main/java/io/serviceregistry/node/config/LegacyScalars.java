@@ -1,0 +1,123 @@
+package io.serviceregistry.node.config;
+
+import io.serviceregistry.node.config.YamlDocument.Conversion;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps files working that were written for releases which let YAML 1.1 convert unquoted scalars: 1.10 to 1.1, 010 to 8, no to false.
+ *
+ * <p>The typed text applies, with two exceptions. A data directory that was created under converted ids keeps them, because its log and
+ * the other nodes use them. And if the typed text is invalid while the converted one is valid, such as the port 0x35, the converted one
+ * applies. Wherever the two readings differ in meaning, a warning states which one applies.
+ */
+final class LegacyScalars {
+    private static final Set<String> OWN_IDENTITY = Set.of("cluster.id", "node.id", "node.data-dir");
+
+    private final String yaml;
+    private final Map<String, String> environment;
+    private final Map<String, Conversion> conversions;
+    private final Set<String> converted = new HashSet<>();
+
+    LegacyScalars(String yaml, Map<String, String> environment) {
+        this.yaml = yaml;
+        this.environment = environment;
+        conversions = sources(Set.of()).conversions();
+    }
+
+    /** Chooses the reading of each scalar, and builds the configuration from the sources and the warnings about them. */
+    NodeConfig resolve(BiFunction<ConfigSources, List<String>, NodeConfig> build) {
+        resolveIdentity();
+        Map<String, ConfigException> asTyped = new HashMap<>();
+        while (true) {
+            ConfigSources sources = sources(converted);
+            try {
+                return build.apply(sources, warnings());
+            } catch (ConfigException e) {
+                String key = e.key().orElse("");
+                if (!conversions.containsKey(key) || isIdentity(key) || !converted.add(key)) {
+                    throw sources.withVariable(asTyped.getOrDefault(key, e));
+                }
+                asTyped.put(key, e);
+            }
+        }
+    }
+
+    private void resolveIdentity() {
+        List<String> identity =
+                conversions.keySet().stream().filter(LegacyScalars::isIdentity).toList();
+        if (identity.isEmpty()) {
+            return;
+        }
+        if (ownsDirectory(sources(Set.copyOf(identity)).values())) {
+            converted.addAll(identity);
+        } else if (identity.stream().noneMatch(OWN_IDENTITY::contains)) {
+            // The directory records only its own ids, so the next start could not tell which reading created it.
+            throw new ConfigException(
+                    identity.get(0),
+                    conversions.entrySet().stream()
+                            .filter(entry -> isIdentity(entry.getKey()))
+                            .map(entry ->
+                                    "%s: %s is ambiguous (write it in quotes: \"%2$s\", or \"%s\" if that has been the id so far)"
+                                            .formatted(
+                                                    entry.getKey(),
+                                                    entry.getValue().typed(),
+                                                    entry.getValue().converted()))
+                            .collect(Collectors.joining("; ")));
+        }
+    }
+
+    private static boolean isIdentity(String place) {
+        return OWN_IDENTITY.contains(place) || (place.startsWith(ConfigKeys.MEMBERS) && place.endsWith(".id"));
+    }
+
+    private static boolean ownsDirectory(ConfigValues values) {
+        try {
+            Properties owner = NodeProperties.read(values.directory("node.data-dir"));
+            return values.text("cluster.id").equals(owner.getProperty("cluster.id"))
+                    && values.text("node.id").equals(owner.getProperty("node.id"));
+        } catch (IOException | ConfigException e) {
+            return false; // no directory yet, or a fault that is reported later
+        }
+    }
+
+    private List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        conversions.forEach((place, value) -> {
+            if (converted.contains(place)) {
+                warnings.add("%s: %s is read as %s, as in earlier releases: write \"%3$s\", in quotes"
+                        .formatted(place, value.typed(), value.converted()));
+            } else if (changesMeaning(place, value)) {
+                warnings.add(
+                        "%s: %s is read as typed, but earlier releases read it as %s: put the value that you mean in quotes"
+                                .formatted(place, value.typed(), value.converted()));
+            }
+        });
+        return warnings;
+    }
+
+    private static boolean changesMeaning(String place, Conversion value) {
+        String byDefault = ConfigKeys.DEFAULTS.get(place);
+        if (byDefault == null) {
+            return isIdentity(place); // earlier releases accepted no other lists
+        }
+        if (byDefault.matches("[0-9]+")) {
+            return !value.typed().replaceAll("^\\+?0*(?=[0-9])|_", "").equals(value.converted());
+        }
+        // AuditConfig has its own warning for words such as off.
+        boolean isSwitch = byDefault.matches("true|false|off") || place.equals(AuditConfig.FILE);
+        return !isSwitch || !value.converted().matches("true|false");
+    }
+
+    private ConfigSources sources(Set<String> convert) {
+        return new ConfigSources(yaml, environment, convert);
+    }
+}

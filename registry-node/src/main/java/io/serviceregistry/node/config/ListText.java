@@ -1,0 +1,34 @@
+package io.serviceregistry.node.config;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Splits a text that has several values: {@code a,b}, {@code a b} or, as people write it in a variable, {@code ["a", "b"]}. */
+final class ListText {
+    private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+|;(?=\\w+://)");
+    private static final Pattern BEFORE_URL = Pattern.compile("[,;\\s](?=\\w+://)");
+    private static final Pattern IPV6_IN_BRACKETS = Pattern.compile("\\[[\\p{XDigit}.]*:[\\p{XDigit}.]*:[^],\\s]*]");
+
+    private ListText() {}
+
+    static List<String> split(String text) {
+        boolean inBrackets = text.startsWith("[")
+                && text.endsWith("]")
+                && !IPV6_IN_BRACKETS.matcher(text).lookingAt();
+        return Stream.of(SEPARATOR.split(inBrackets ? text.substring(1, text.length() - 1) : text))
+                .map(item -> inBrackets ? item.replaceFirst("^([\"'])(.*)\\1$", "$2") : item)
+                .filter(item -> !item.isEmpty())
+                .toList();
+    }
+
+    /** Splits an item of a YAML list. A URL stays whole, since its password may contain a comma. */
+    static List<String> splitItem(String item) {
+        if (!item.contains("://")) {
+            return split(item);
+        }
+        return Stream.of(BEFORE_URL.split(item))
+                .map(url -> url.replaceFirst("(?<![,\\s])[,\\s]++$", ""))
+                .toList();
+    }
+}
