@@ -35,7 +35,7 @@ services:
     # The registry hears of a new status at once, and of a new output alone once a minute.
     # Each has one of http, tcp, grpc, command, alias and ttl. `check` is short for a list of one.
     checks:
-      # A path at an endpoint, or a whole URL such as http://127.0.0.1:8080/health. Redirects are not followed.
+      # A path at an endpoint, or a whole URL such as http://127.0.0.1:8080/health. Redirects are followed unless statuses are listed.
       - http: /health
         # The keys of every kind, with their defaults. The default name is the kind, then http-2 and so on.
         name: http

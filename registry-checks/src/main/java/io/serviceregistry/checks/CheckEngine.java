@@ -47,9 +47,9 @@ public final class CheckEngine implements AutoCloseable {
         return dialler.prober(target, (channel, finding) -> finding.complete(Finding.passing("connected")));
     }
 
-    /** Asks by HTTP/1.1. */
+    /** Sends an HTTP/1.1 request. The address rule applies to the target of each redirect. */
     public Prober http(Target target, HttpQuestion question) {
-        return dialler.prober(target, (channel, finding) -> new HttpProbe(question, finding).ask(channel, target));
+        return dialler.prober(target, HttpProbe.talk(new HttpHop(target, question, 0), dialler.redirects()));
     }
 
     /** Passes when {@code grpc.health.v1.Health} says that the service is serving; an empty name means the whole server. */

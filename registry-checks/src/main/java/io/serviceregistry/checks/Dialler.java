@@ -16,9 +16,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 
 /** Makes the connection of a probe, to an address that the rule has judged, and closes it when the probe has ended. */
@@ -44,11 +46,31 @@ final class Dialler {
 
     Prober prober(Target target, Talk talk) {
         Lookups.Host host = lookups.host(target.host());
-        return () -> dial(target, host, talk);
+        return () -> dial(host, new Attempt(loops.next(), target, talk, new PendingFinding(), false));
     }
 
-    private CompletableFuture<Finding> dial(Target target, Lookups.Host host, Talk talk) {
-        Attempt attempt = new Attempt(loops.next(), target, talk, new PendingFinding());
+    /** Returns the dialler for the redirects of one check. */
+    Redirects redirects() {
+        return new Redirects();
+    }
+
+    /** Connects to the targets of redirects. The rule applies to them as it does to the first target. */
+    final class Redirects {
+        /** Each host remembers its last addresses for an outage of DNS. */
+        private final Map<String, Lookups.Host> hosts = new ConcurrentHashMap<>();
+
+        void follow(Target target, Talk talk, PendingFinding finding) {
+            if (hosts.size() > HttpHop.MAX_REDIRECTS) {
+                hosts.clear();
+            }
+            Attempt attempt = new Attempt(loops.next(), target, talk, finding, true);
+            attempt.step(() -> {
+                var unused = dial(hosts.computeIfAbsent(target.host(), lookups::host), attempt);
+            });
+        }
+    }
+
+    private CompletableFuture<Finding> dial(Lookups.Host host, Attempt attempt) {
         var unused = host.addresses()
                 .thenAcceptAsync(addresses -> attempt.step(() -> connect(attempt, addresses)), attempt.loop());
         return attempt.finding();
@@ -56,13 +78,15 @@ final class Dialler {
 
     private void connect(Attempt attempt, List<InetAddress> addresses) {
         Queue<InetSocketAddress> allowed = new ArrayDeque<>();
-        String whyNone = "unknown host " + attempt.target().host();
+        String whyNone = attempt.redirected()
+                ? "redirected to an unknown host"
+                : "unknown host " + attempt.target().host();
         for (InetAddress address : addresses) {
             InetSocketAddress socket =
                     new InetSocketAddress(address, attempt.target().port());
             Optional<String> refusal = rule.findRefusal(socket);
             if (refusal.isPresent()) {
-                whyNone = refusal.get();
+                whyNone = (attempt.redirected() ? "redirect " : "") + refusal.get();
             } else if (allowed.size() < MAX_ADDRESSES) {
                 allowed.add(socket);
             }
@@ -70,8 +94,12 @@ final class Dialler {
         attempt.connect(allowed, whyNone);
     }
 
-    /** All on the connection's thread, so that a talk has begun before anything is read. */
-    private record Attempt(EventLoop loop, Target target, Talk talk, PendingFinding finding) {
+    /**
+     * All on the connection's thread, so that a talk has begun before anything is read.
+     *
+     * @param redirected true if the service chose the target, which the output must then not quote
+     */
+    private record Attempt(EventLoop loop, Target target, Talk talk, PendingFinding finding, boolean redirected) {
         @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for a close
         void connect(Queue<InetSocketAddress> addresses, String whyNone) {
             if (addresses.isEmpty()) {
@@ -102,9 +130,8 @@ final class Dialler {
                     addresses.add(address);
                 }
                 if (!done.isSuccess()) {
-                    step(() -> connect(
-                            addresses,
-                            "cannot connect to " + target.authority() + ": " + FailureText.of(done.cause())));
+                    String name = redirected ? "the target of a redirect" : target.authority();
+                    step(() -> connect(addresses, "cannot connect to " + name + ": " + FailureText.of(done.cause())));
                 }
             });
         }

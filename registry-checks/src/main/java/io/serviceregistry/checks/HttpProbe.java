@@ -10,45 +10,53 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpClientCodec;
-import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpObject;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
+import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 
-/** One HTTP request. The body is read to its end, so that the service logs no broken pipe, and is not kept. */
-final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
+/**
+ * One HTTP request. The body is read to its end, so that the service logs no broken pipe, and is not kept. As in Consul, the status
+ * decides even if the body is malformed, truncated or never ends.
+ */
+final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     static final String USER_AGENT = "registry-check";
     static final int MAX_BODY_BYTES = 1 << 20;
 
-    private static final int MAX_HEAD_BYTES = 32 << 10; // cookies and security policies outgrow Netty's 8 KB
-
+    private final HttpHop hop;
     private final HttpQuestion question;
+    private final Dialler.Redirects redirects;
     private final PendingFinding finding;
+    private final ResponseReader response;
     /** A character for each byte, as in {@link #tail}: a chunk may end within a letter. */
     private final String wanted;
 
     private String tail = "";
     private boolean found;
-    private int status;
+    private boolean redirected;
     private int bodyBytes;
 
-    HttpProbe(HttpQuestion question, PendingFinding finding) {
-        this.question = question;
+    private HttpProbe(HttpHop hop, Dialler.Redirects redirects, PendingFinding finding) {
+        this.hop = hop;
+        this.question = hop.question();
+        this.redirects = redirects;
         this.finding = finding;
+        this.response = new ResponseReader(question.method().equals("HEAD"), this::search);
         this.wanted = bytesOf(question.bodyContains());
+        this.found = wanted.isEmpty();
     }
 
-    void ask(Channel channel, Target target) {
+    static Dialler.Talk talk(HttpHop hop, Dialler.Redirects redirects) {
+        return (channel, finding) -> new HttpProbe(hop, redirects, finding).ask(channel, hop.target());
+    }
+
+    private void ask(Channel channel, Target target) {
         FullHttpRequest request = new DefaultFullHttpRequest(
                 HttpVersion.HTTP_1_1, HttpMethod.valueOf(question.method()), question.path(), Unpooled.EMPTY_BUFFER);
         HttpHeaders headers = request.headers()
-                .set("Host", target.authority())
+                .set("Host", target.hostHeader())
                 .set("User-Agent", USER_AGENT)
                 .set("Accept", "*/*");
         question.headers().forEach((name, value) -> headers.set(name, bytesOf(value.strip())));
@@ -57,30 +65,65 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
             headers.set("Content-Length", 0);
         }
         ProbeTls.addTo(channel, target, question.headers(), "http/1.1");
-        channel.pipeline()
-                .addLast(
-                        new HttpClientCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, MAX_HEAD_BYTES),
-                        this,
-                        new BrokenOff(finding));
+        channel.pipeline().addLast(new HttpRequestEncoder(), this, new BrokenOff(finding));
         channel.writeAndFlush(request).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
-        if (part.decoderResult().isFailure()) {
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+        if (redirected) {
+            return;
+        }
+        try {
+            response.read(bytes);
+        } catch (ProtocolException e) {
             finding.complete(Finding.critical(FailureText.OTHER_PROTOCOL));
             return;
         }
-        if (part instanceof HttpResponse head) {
-            status = head.status().code();
-            finding.note("HTTP " + status + ", without an end");
+        if (!response.hasHead()) {
+            return;
         }
-        // After 1xx the answer is yet to come.
-        if (part instanceof HttpContent chunk && !HttpStatusClass.INFORMATIONAL.contains(status)) {
-            search(chunk.content());
-            if (part instanceof LastHttpContent || bodyBytes >= MAX_BODY_BYTES) {
-                finding.complete(verdict());
-            }
+        if (question.follows(response.status())) {
+            followRedirect(context);
+        } else if (response.isComplete() || bodyBytes >= MAX_BODY_BYTES) {
+            finding.complete(verdict());
+        } else if (found) {
+            finding.settle(verdict());
+        } else {
+            finding.note("HTTP " + response.status() + ", without an end");
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (!response.hasHead()) {
+            context.fireChannelInactive();
+        } else if (!redirected) {
+            finding.complete(verdict());
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        if (!response.hasHead()) {
+            context.fireExceptionCaught(failure);
+        } else if (!redirected) {
+            finding.complete(verdict());
+        }
+    }
+
+    private void followRedirect(ChannelHandlerContext context) {
+        redirected = true;
+        var unused = context.close();
+        String output = "HTTP " + response.status();
+        HttpHop next = hop.follow(response.status(), response.location()).orElse(null);
+        if (next == null) {
+            finding.complete(Finding.critical(output + " without a valid Location"));
+        } else if (next.redirects() > HttpHop.MAX_REDIRECTS) {
+            finding.complete(Finding.critical(output + " after " + HttpHop.MAX_REDIRECTS + " redirects"));
+        } else {
+            finding.note(output);
+            redirects.follow(next.target(), talk(next, redirects), finding);
         }
     }
 
@@ -94,6 +137,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private Finding verdict() {
+        int status = response.status();
         Health health = question.healthOf(status);
         return health == Health.PASSING && !found
                 ? Finding.critical("HTTP " + status + " without the expected text")

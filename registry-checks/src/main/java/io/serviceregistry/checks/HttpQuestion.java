@@ -2,27 +2,38 @@ package io.serviceregistry.checks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.net.URLDecoder;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
- * What an HTTP probe asks, and which answers pass. A redirect is an answer like any other, and is never followed.
+ * The request of an HTTP probe, and the responses that pass.
  *
  * @param method empty for GET
- * @param path with its query; empty for {@code /}
+ * @param path with its query; empty for {@code /}. As in a URL, {@code /.//a} stands for {@code //a}
  * @param headers may replace {@code Host}, {@code User-Agent} and {@code Accept}
- * @param statuses those that pass; if empty, 2xx passes and 429 warns
+ * @param statuses those that pass; if empty, redirects are followed, 2xx passes and 429 warns
  * @param bodyContains text that the first megabyte of the body must have, in UTF-8; may be empty
  */
 public record HttpQuestion(
         String method, String path, Map<String, String> headers, List<Integer> statuses, String bodyContains) {
+    /** The registered range of 2xx. As {@code statuses} it differs from the default only in that redirects are critical. */
+    public static final List<Integer> SUCCESSFUL =
+            IntStream.rangeClosed(200, 226).boxed().toList();
+
     private static final int TOO_MANY_REQUESTS = 429;
+    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
     public HttpQuestion {
         method = method.isEmpty() ? "GET" : method.toUpperCase(Locale.ROOT);
-        path = escaped(path.startsWith("/") ? path : '/' + path);
+        path = escaped((path.startsWith("/") ? path : '/' + path)
+                .replaceFirst("^/\\.//", "//")
+                .getBytes(UTF_8));
         headers = Map.copyOf(headers);
         statuses = List.copyOf(statuses);
     }
@@ -32,17 +43,30 @@ public record HttpQuestion(
         return new HttpQuestion("", path, Map.of(), List.of(), "");
     }
 
+    /** Returns the {@code Authorization} header for the percent-encoded {@code user:password} of a URL. */
+    public static String basicAuthorization(String userInfo) {
+        String literal = userInfo.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
+        String pair = URLDecoder.decode(userInfo.contains(":") ? literal : literal + ':', UTF_8);
+        return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8));
+    }
+
+    /** An explicit list of statuses applies to the first response, so that a check can expect or forbid a redirect. */
+    boolean follows(int status) {
+        return statuses.isEmpty() && REDIRECTS.contains(status);
+    }
+
     Health healthOf(int status) {
         if (statuses.isEmpty() ? status / 100 == 2 : statuses.contains(status)) {
             return Health.PASSING;
         }
-        return statuses.isEmpty() && status == TOO_MANY_REQUESTS ? Health.WARNING : Health.CRITICAL;
+        boolean warns = statuses.isEmpty() || statuses.equals(SUCCESSFUL);
+        return warns && status == TOO_MANY_REQUESTS ? Health.WARNING : Health.CRITICAL;
     }
 
     /** As browsers do, so that no blank or line break ends the line of the request. */
-    private static String escaped(String path) {
+    static String escaped(byte[] path) {
         StringBuilder escaped = new StringBuilder();
-        for (byte unit : path.getBytes(UTF_8)) {
+        for (byte unit : path) {
             if (unit > ' ' && unit < 0x7F) {
                 escaped.append((char) unit);
             } else {

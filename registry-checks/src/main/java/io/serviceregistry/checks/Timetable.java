@@ -131,6 +131,14 @@ final class Timetable implements Executor {
         return "no answer within " + timeout.toMillis() + " ms";
     }
 
+    private static Finding resultAtTimeout(Future<?> probe, Duration timeout) {
+        if (!(probe instanceof PendingFinding pending)) {
+            return Finding.critical(timedOut(timeout));
+        }
+        String soFar = pending.soFar().isEmpty() ? "" : "; so far: " + pending.soFar();
+        return pending.findSettled().orElse(Finding.critical(timedOut(timeout) + soFar));
+    }
+
     /** One probe: waits, is under way, ends. */
     private final class Turn {
         private final CompletableFuture<Finding> finding = new CompletableFuture<>();
@@ -185,8 +193,7 @@ final class Timetable implements Executor {
             }
             long leftNanos = dueNanos - attentive.nowNanos();
             if (leftNanos <= 0) {
-                String soFar = probe instanceof PendingFinding pending ? pending.soFar() : "";
-                finding.complete(Finding.critical(timedOut(timeout) + (soFar.isEmpty() ? "" : "; so far: " + soFar)));
+                finding.complete(resultAtTimeout(probe, timeout));
             } else if (extensions > MAX_EXTENSIONS) {
                 fail(new RejectedExecutionException("this process is overloaded"));
             } else {

@@ -12,10 +12,8 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -36,6 +34,7 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,8 +118,8 @@ class CheckEngineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200,PASSING", "204,PASSING", "302,CRITICAL", "429,WARNING", "503,CRITICAL"})
-    void theStatusDecidesAndNoRedirectIsFollowed(int status, Health health) throws IOException {
+    @CsvSource({"200,PASSING", "204,PASSING", "300,CRITICAL", "429,WARNING", "503,CRITICAL"})
+    void theStatusDecides(int status, Health health) throws IOException {
         String answer = "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 " + status + " X\r\nLocation: /other\r\n\r\n";
         assertThat(answered(HttpQuestion.get(""), answer)).isEqualTo(new Finding(health, "HTTP " + status));
     }
@@ -150,16 +149,93 @@ class CheckEngineTest {
     void whatIsNoWholeAnswerIsCriticalAndNotQuoted() throws IOException {
         assertThat(answered(HttpQuestion.get(""), "220 secret mail ready\r\n"))
                 .isEqualTo(Finding.critical("answers in another protocol"));
-        assertThat(answered(HttpQuestion.get(""), "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf"))
+        assertThat(answered(HttpQuestion.get(""), "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n"))
                 .isEqualTo(Finding.critical("closed without an answer"));
     }
 
+    /** Each of these passes in Consul 1.7.3. A bar stands for CRLF. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "HTTP/1.1 200 OK\nA: b\n\nhi",
+                "HTTP/1.1   200||",
+                "HTTP/2.0 200 OK||",
+                "HTTP/1.1 200 OK|My Header: x|A : x|: x|B: \0| folded||",
+                "HTTP/1.1 200 OK|Content-Length: 9||half",
+                "HTTP/1.1 200 OK|Content-Length: 1||longer",
+                "HTTP/1.1 200 OK|Content-Length: 2|Content-Length: +2||hi",
+                "HTTP/1.1 200 OK|Content-Length:||hi",
+                "HTTP/1.1 200 OK|Transfer-Encoding: chunked||hello|",
+                "HTTP/1.1 200 OK|Transfer-Encoding: chunked|Content-Length: 2||2\nhi\n",
+                "HTTP/1.1 200 OK|A: LONG||"
+            })
+    void sloppyResponsesPassAsInConsul(String response) throws IOException {
+        assertThat(answered(HttpQuestion.get(""), response.replace("|", "\r\n").replace("LONG", "x".repeat(200_000))))
+                .isEqualTo(Finding.passing("HTTP 200"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hello", "Content-Length: x", "Content-Length: 2\r\nContent-Length: 3"})
+    void headersThatConsulRejectsAreCritical(String headers) throws IOException {
+        assertThat(answered(HttpQuestion.get(""), "HTTP/1.1 200 OK\r\n" + headers + "\r\n\r\nhi"))
+                .isEqualTo(Finding.critical("answers in another protocol"));
+    }
+
     @Test
-    void theStatusIsThereForTheTimeOutOfABodyThatDoesNotEnd() {
-        PendingFinding finding = new PendingFinding();
-        new EmbeddedChannel(new HttpProbe(HttpQuestion.get(""), finding))
-                .writeInbound(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK));
-        assertThat(finding.soFar()).isEqualTo("HTTP 200, without an end");
+    void aBodyThatNeverEndsFailsOnlyACheckThatWaitsForText() {
+        assertThat(afterTheHead(HttpQuestion.get("")).findSettled()).contains(Finding.passing("HTTP 200"));
+        PendingFinding waiting = afterTheHead(new HttpQuestion("", "", Map.of(), List.of(), "UP"));
+        assertThat(waiting.findSettled()).isEmpty();
+        assertThat(waiting.soFar()).isEqualTo("HTTP 200, without an end");
+    }
+
+    @Test
+    void redirectsAreFollowedAndCredentialsStayWithTheirServer() throws IOException {
+        var question = new HttpQuestion("POST", "/a/b?c", Map.of("Authorization", "s", "Host", "shop"), List.of(), "");
+        String other = "http://localhost:" + server.getLocalPort();
+        assertThat(answered(question, redirect(307, "?d"), redirect(302, "../e f/#g"), redirect(308, other), OK))
+                .isEqualTo(Finding.passing("HTTP 200"));
+        assertThat(request)
+                .filteredOn(line -> line.matches("(GET|POST|Host|Authorization).*"))
+                .map(line -> line.replace(" HTTP/1.1", ""))
+                .containsSubsequence("POST /a/b?c", "POST /a/b?d", "GET /e%20f/", "GET /")
+                .endsWith("GET /", "Host: localhost:" + server.getLocalPort())
+                .filteredOn(line -> line.equals("Authorization: s") || line.equals("Host: shop"))
+                .hasSize(6);
+    }
+
+    @Test
+    void aRedirectIsCriticalIfItLoopsOrLeadsNowhere() throws IOException {
+        String[] loop = Collections.nCopies(HttpHop.MAX_REDIRECTS + 1, redirect(302, "/"))
+                .toArray(String[]::new);
+        assertThat(answered(HttpQuestion.get(""), loop)).isEqualTo(Finding.critical("HTTP 302 after 9 redirects"));
+        for (String location : List.of("", "ftp://localhost/", "http://localhost:99999/", "http:///a")) {
+            assertThat(answered(HttpQuestion.get(""), redirect(301, location)))
+                    .isEqualTo(Finding.critical("HTTP 301 without a valid Location"));
+        }
+    }
+
+    @Test
+    void listedStatusesApplyToTheFirstResponse() throws IOException {
+        assertThat(answered(new HttpQuestion("", "", Map.of(), List.of(302), ""), redirect(302, "/")))
+                .isEqualTo(Finding.passing("HTTP 302"));
+        var direct = new HttpQuestion("", "", Map.of(), HttpQuestion.SUCCESSFUL, "");
+        assertThat(answered(direct, redirect(302, "/"))).isEqualTo(Finding.critical("HTTP 302"));
+        assertThat(direct.healthOf(429)).isEqualTo(Health.WARNING);
+    }
+
+    @Test
+    void theRuleAppliesToEachRedirect() throws IOException {
+        try (ServerSocket forbidden = new ServerSocket(0, 8, HERE);
+                CheckEngine strict = new CheckEngine(
+                        "strict",
+                        address -> Optional.of("not probed")
+                                .filter(why -> address.getPort() == forbidden.getLocalPort()))) {
+            var finding = strict.once(strict.http(target(), HttpQuestion.get("")), PATIENCE, null);
+            respond(redirect(302, "/next"));
+            respond(redirect(302, "//localhost:" + forbidden.getLocalPort()));
+            assertThat(finding.join()).isEqualTo(Finding.critical("redirect not probed"));
+        }
     }
 
     @Test
@@ -307,12 +383,32 @@ class CheckEngineTest {
         return engine.once(prober, PATIENCE, null).join();
     }
 
-    private Finding answered(HttpQuestion question, String answer) throws IOException {
-        return answered(target(), question, answer);
+    private static String redirect(int status, String location) {
+        return "HTTP/1.1 " + status + " X\r\nLocation: " + location + "\r\n\r\n";
     }
 
-    private Finding answered(Target target, HttpQuestion question, String answer) throws IOException {
+    private PendingFinding afterTheHead(HttpQuestion question) {
+        PendingFinding finding = new PendingFinding();
+        EmbeddedChannel channel = new EmbeddedChannel();
+        HttpProbe.talk(new HttpHop(target(), question, 0), null).begin(channel, finding);
+        channel.writeInbound(Unpooled.copiedBuffer(OK, UTF_8));
+        channel.releaseOutbound();
+        return finding;
+    }
+
+    private Finding answered(HttpQuestion question, String... answers) throws IOException {
+        return answered(target(), question, answers);
+    }
+
+    private Finding answered(Target target, HttpQuestion question, String... answers) throws IOException {
         CompletableFuture<Finding> finding = engine.once(engine.http(target, question), PATIENCE, null);
+        for (String answer : answers) {
+            respond(answer);
+        }
+        return finding.join();
+    }
+
+    private void respond(String answer) throws IOException {
         try (Socket connection = accept()) {
             new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8))
                     .lines()
@@ -322,7 +418,6 @@ class CheckEngineTest {
         } catch (SocketException | SSLException | UncheckedIOException ignored) {
             // The probe has hung up, and its finding says why.
         }
-        return finding.join();
     }
 
     private Socket accept() throws IOException {

@@ -44,7 +44,7 @@ public record Probe(
     public enum Kind {
         /** Passes when the port accepts a connection. */
         TCP,
-        /** Sends a request, and follows no redirect. */
+        /** Sends a request. Follows redirects unless the probe lists statuses. */
         HTTP,
         /** Passes when grpc.health.v1 answers SERVING. */
         GRPC,

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.consul;
 
+import io.serviceregistry.checks.HttpQuestion;
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.service.EndpointUri;
@@ -67,7 +68,7 @@ record Probed(String target, Probe probe) {
                 path,
                 check.text("Method").toUpperCase(Locale.ROOT),
                 check.map("Header", (name, values) -> String.join(", ", Fields.list(name, values, Fields::text))),
-                List.of(),
+                kind == Probe.Kind.HTTP && check.flag("DisableRedirects") ? HttpQuestion.SUCCESSFUL : List.of(),
                 "",
                 kind != Probe.Kind.TCP && check.flag("TLSSkipVerify"),
                 interval,
