@@ -13,7 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Who lacks a right, by all members.
@@ -32,20 +33,18 @@ public record AccessReport(List<MissingRights> answers, Map<String, String> unan
         List<Member> members = client.listMembers().members();
         Map<String, MissingRights> byNode = new TreeMap<>();
         Map<String, RegistryException> failures = new LinkedHashMap<>();
-        Consumer<String> ask = address -> {
-            try {
-                MissingRights answer = client.listMissingRights(address);
-                byNode.put(answer.header().nodeId(), answer);
-            } catch (RegistryException e) {
-                failures.put(address, e);
-            }
-        };
-        addresses.forEach(ask);
+        askAll(client, addresses, byNode, failures);
+        askAll(
+                client,
+                members.stream()
+                        .filter(member -> !byNode.containsKey(member.nodeId()))
+                        .map(Member::grpcAddress)
+                        .filter(address -> !addresses.contains(address))
+                        .toList(),
+                byNode,
+                failures);
         Map<String, String> unanswered = new TreeMap<>();
         for (Member member : members) {
-            if (!byNode.containsKey(member.nodeId()) && !addresses.contains(member.grpcAddress())) {
-                ask.accept(member.grpcAddress());
-            }
             if (!byNode.containsKey(member.nodeId())) {
                 RegistryException failure = failures.get(member.grpcAddress());
                 unanswered.put(
@@ -57,6 +56,27 @@ public record AccessReport(List<MissingRights> answers, Map<String, String> unan
             throw Collections.max(failures.values(), Comparator.comparing(AccessRefusedException.class::isInstance));
         }
         return new AccessReport(List.copyOf(byNode.values()), unanswered, within);
+    }
+
+    /** Calls the nodes concurrently, so that the timeouts of unresponsive nodes do not add up. */
+    private static void askAll(
+            RegistryClient client,
+            List<String> addresses,
+            Map<String, MissingRights> byNode,
+            Map<String, RegistryException> failures) {
+        Map<String, CompletableFuture<MissingRights>> calls = new LinkedHashMap<>();
+        addresses.forEach(address -> calls.put(address, client.async().listMissingRights(address)));
+        calls.forEach((address, call) -> {
+            try {
+                MissingRights response = call.join();
+                byNode.put(response.header().nodeId(), response);
+            } catch (CompletionException e) {
+                if (!(e.getCause() instanceof RegistryException failure)) {
+                    throw e;
+                }
+                failures.put(address, failure);
+            }
+        });
     }
 
     /** Those that count, the latest first. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,8 +31,8 @@ final class BackupCommand extends CommandGroup {
             name = "save",
             description = {
                 "Save the whole registry into a file that only you may read.",
-                "The file is there whole, verified and on the disk, or not at all. A node that is lost meanwhile is",
-                "replaced by another, from the beginning."
+                "The file is there whole, verified and on the disk, or not at all. A node that is lost meanwhile, or",
+                "sends nothing for --timeout, is replaced by another, from the beginning."
             })
     static final class Save implements Callable<Integer> {
         private final Session session;
@@ -53,9 +54,10 @@ final class BackupCommand extends CommandGroup {
         public Integer call() throws IOException {
             NewFile target = NewFile.at(file, force);
             BackupSummary summary;
-            try (RegistryClient client = session.connect();
-                    SaveProgress progress = new SaveProgress(session)) {
-                summary = target.write(unfinished -> client.backup(unfinished, read.options(), progress));
+            List<String> addresses = session.addressesForOneCall();
+            try (SaveProgress progress = new SaveProgress(session)) {
+                BackupDownload download = new BackupDownload(session, read.options(), progress);
+                summary = target.write(unfinished -> download.into(unfinished, addresses));
             }
             session.answer(
                     json(file, summary),

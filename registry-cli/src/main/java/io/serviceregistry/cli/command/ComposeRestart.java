@@ -7,6 +7,7 @@ import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.cli.time.Patience;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,8 @@ final class ComposeRestart {
     int run() {
         List<ComposeNode> nodes = new ArrayList<>(ProjectOptions.nodes(project));
         // A stop while another node is away could cost the majority.
-        ComposeStatus last = awaitWell(nodes.get(0), nodes);
+        Duration timeout = session.options().timeoutOr(LIMIT);
+        ComposeStatus last = awaitWell(nodes.get(0), nodes, timeout);
         String leader = last.leader();
         nodes.sort(Comparator.comparing(node -> node.id().equals(leader)));
         for (int i = 0; i < nodes.size(); i++) {
@@ -40,7 +42,8 @@ final class ComposeRestart {
                 session.terminal().notice("  " + node.id() + " did not stop in good order: exit code " + exitCode);
             }
             ComposeNode started = recreates ? project.recreate(node) : project.start(node);
-            last = awaitWell(started, nodes);
+            // A short --timeout does not cover the start of a container.
+            last = awaitWell(started, nodes, Collections.max(List.of(LIMIT, timeout)));
             session.terminal().notice("  " + node.id() + " is back, and the cluster is well");
         }
         String leads = last.leader();
@@ -51,8 +54,8 @@ final class ComposeRestart {
     }
 
     /** Waits until a node finds all of these well, itself among them; what it says. */
-    private ComposeStatus awaitWell(ComposeNode node, List<ComposeNode> all) {
-        Patience patience = Patience.of(session.clock(), LIMIT, INTERVAL);
+    private ComposeStatus awaitWell(ComposeNode node, List<ComposeNode> all, Duration limit) {
+        Patience patience = Patience.of(session.clock(), limit, INTERVAL);
         do {
             Optional<ComposeStatus> well = ComposeStatus.of(session, project, node)
                     .filter(ComposeStatus::allWell)
@@ -64,7 +67,7 @@ final class ComposeRestart {
         throw new CliException(
                 ExitCode.UNAVAILABLE,
                 "NOT_HEALTHY",
-                "after " + LIMIT.toSeconds() + " s " + node.id()
+                "after " + limit.toSeconds() + " s " + node.id()
                         + " does not find the cluster well; see 'registryctl cluster"
                         + " status' in its container, and the containers' logs");
     }

@@ -11,6 +11,8 @@ import picocli.CommandLine.ScopeType;
 
 /** The options that every command takes, before or after its name. */
 public final class GlobalOptions {
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
     @Option(
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
@@ -70,9 +72,9 @@ public final class GlobalOptions {
             names = "--timeout",
             scope = ScopeType.INHERIT,
             paramLabel = "DURATION",
-            defaultValue = "10s",
-            description = "The longest a call may take, retries included; default: ${DEFAULT-VALUE}.")
-    private Duration timeout = Duration.ofSeconds(10);
+            description = "The longest a call may take, retries included; default: 10s. If given, it also limits the"
+                    + " wait for a membership change, or for running nodes to serve.")
+    private @Nullable Duration timeout;
 
     @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Show where an error comes from.")
     private boolean verbose;
@@ -111,6 +113,11 @@ public final class GlobalOptions {
     }
 
     Duration timeout() {
-        return timeout;
+        return timeoutOr(DEFAULT_TIMEOUT);
+    }
+
+    /** Returns {@code --timeout} if it was given, for operations that need longer than a call by default. */
+    Duration timeoutOr(Duration otherwise) {
+        return timeout == null ? otherwise : timeout;
     }
 }

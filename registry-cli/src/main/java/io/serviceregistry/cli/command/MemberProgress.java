@@ -2,31 +2,45 @@ package io.serviceregistry.cli.command;
 
 import io.serviceregistry.cli.time.Patience;
 import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.AsyncRegistryClient;
 import io.serviceregistry.client.Member;
+import io.serviceregistry.client.Members;
+import io.serviceregistry.client.NodeRole;
 import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Changes the membership, and says how far it is. */
+/** Changes the membership and reports the progress. */
 final class MemberProgress {
     private static final Duration INTERVAL = Duration.ofMillis(300);
 
-    /** A new node is given the whole state first. */
-    private static final Duration LIMIT = Duration.ofMinutes(10);
+    /** The limit without {@code --timeout}: a new node receives the whole state first. */
+    private static final Duration DEFAULT_LIMIT = Duration.ofMinutes(10);
+
+    /** A shorter retry would only replace the reason of the last failure with a timeout. */
+    private static final Duration MIN_RETRY = Duration.ofSeconds(1);
+
+    /** A node waits one second for unresponsive members before it returns the list. */
+    private static final Duration LIST_LIMIT = Duration.ofSeconds(3);
 
     private final Session session;
-    private final RegistryClient client;
-    private String said = "";
+    private final Patience overall;
+    private Patience withoutLeader;
+    private String printed = "";
 
-    MemberProgress(Session session, RegistryClient client) {
+    MemberProgress(Session session) {
         this.session = session;
-        this.client = client;
+        this.overall = Patience.of(session.clock(), session.options().timeoutOr(DEFAULT_LIMIT), INTERVAL);
+        this.withoutLeader = oneTimeout();
     }
 
     /** The last log index that a member says it has; a dash when it says nothing. */
@@ -36,73 +50,105 @@ final class MemberProgress {
     }
 
     /**
-     * Asks for a change until it is done. Asking again does no harm: a leader that hands over first, or an answer that did not come in
-     * time, ends nothing.
+     * Requests a change until it is done. Changes are idempotent, so the request is repeated after a leadership transfer or a timeout.
      *
-     * @throws RegistryException when it is refused, or not done within ten minutes
+     * @throws RegistryException if the change is rejected, if the time limit has passed, or if no leader was seen for the timeout of a call
      */
-    void until(String node, boolean voter, Supplier<CompletableFuture<AnswerHeader>> change) {
-        Patience patience = Patience.of(session.clock(), LIMIT, INTERVAL);
-        CompletableFuture<AnswerHeader> asked = change.get();
-        boolean again = false;
+    void until(String node, boolean voter, Function<AsyncRegistryClient, CompletableFuture<AnswerHeader>> change) {
+        RegistryException indeterminate = null;
+        Duration deadline = session.options().timeout();
         while (true) {
-            if (asked.isDone()) {
-                try {
-                    asked.join();
+            // A client for each attempt, because a client has one deadline for all its calls.
+            try (RegistryClient client = session.connectWithin(deadline)) {
+                RegistryException failure = await(change.apply(client.async()), client, node);
+                if (failure == null) {
                     return;
-                } catch (CompletionException e) {
-                    RegistryException refusal = refusal(e);
-                    boolean open = again || mayComeToIt(refusal);
-                    if (open && isDone(node, voter)) {
-                        return;
-                    }
-                    if (!mayComeToIt(refusal) || !patience.pause()) {
-                        throw refusal;
-                    }
                 }
-                again = true;
-                asked = change.get();
-            }
-            say(node);
-            if (!patience.pause()) {
-                asked.handle((answer, failure) -> failure).join(); // the last one: it has a deadline
+                if (failure.outcome() == Outcome.INDETERMINATE) {
+                    indeterminate = failure;
+                }
+                if (indeterminate != null && isDone(client, node, voter)) {
+                    return;
+                }
+                if (!isRetryable(failure)) {
+                    throw failure;
+                }
+                boolean inTime = overall.pause();
+                deadline = min(session.options().timeout(), overall.remaining());
+                if (!inTime
+                        || min(overall.remaining(), withoutLeader.remaining()).compareTo(MIN_RETRY) < 0) {
+                    // After an indeterminate attempt, the exit code must not claim that nothing was applied.
+                    throw indeterminate == null ? failure : indeterminate;
+                }
             }
         }
     }
 
-    private static RegistryException refusal(CompletionException thrown) {
-        if (thrown.getCause() instanceof RegistryException refusal) {
-            return refusal;
+    /** Reports the progress until the call ends; returns its failure, or null. */
+    private @Nullable RegistryException await(
+            CompletableFuture<AnswerHeader> call, RegistryClient client, String node) {
+        CompletableFuture<?> ended = call.handle((response, failure) -> true);
+        while (!ended.isDone()) {
+            CompletableFuture<List<Member>> members = members(client);
+            CompletableFuture.anyOf(ended, members).join();
+            report(node, members.getNow(List.of()));
+            if (!ended.isDone() && !overall.pause()) {
+                break;
+            }
         }
-        throw thrown;
+        try {
+            call.join();
+            return null;
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof RegistryException failure) {
+                return failure;
+            }
+            throw e;
+        }
     }
 
-    private boolean isDone(String node, boolean voter) {
-        List<Member> known = members();
+    private static boolean isDone(RegistryClient client, String node, boolean voter) {
+        List<Member> known = members(client).join();
         return !known.isEmpty()
                 && known.stream().anyMatch(member -> member.nodeId().equals(node) && member.voter()) == voter;
     }
 
-    /** None while nobody can be asked. */
-    private List<Member> members() {
-        try {
-            return client.listMembers().members();
-        } catch (RegistryException e) {
-            return List.of();
-        }
+    /** Completes with an empty list if no node responds. */
+    private static CompletableFuture<List<Member>> members(RegistryClient client) {
+        return client.async()
+                .listMembers()
+                .thenApply(Members::members)
+                .exceptionally(failure -> List.of())
+                .completeOnTimeout(List.of(), LIST_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void say(String node) {
-        String now = members().stream()
+    private void report(String node, List<Member> members) {
+        if (members.isEmpty()) {
+            return;
+        }
+        if (members.stream()
+                .map(Member::status)
+                .anyMatch(status -> status != null && status.header().role() == NodeRole.LEADER)) {
+            withoutLeader = oneTimeout();
+        }
+        String line = members.stream()
                 .map(member -> member.nodeId() + ' ' + logIndex(member))
                 .collect(Collectors.joining(", ", node + ": log indexes: ", ""));
-        if (!now.equals(said) && !session.isJson()) {
-            session.terminal().notice(now);
+        if (!line.equals(printed) && !session.isJson()) {
+            session.terminal().notice(line);
         }
-        said = now;
+        printed = line;
     }
 
-    private static boolean mayComeToIt(RegistryException failure) {
+    private Patience oneTimeout() {
+        return Patience.of(session.clock(), session.options().timeout(), INTERVAL);
+    }
+
+    private static Duration min(Duration a, Duration b) {
+        return a.compareTo(b) <= 0 ? a : b;
+    }
+
+    private static boolean isRetryable(RegistryException failure) {
         return switch (failure.reason()) {
             case NO_LEADER, INDETERMINATE, NOT_READY, NO_QUORUM, STOPPING, OVERLOADED, DEADLINE_PASSED, UNREACHABLE ->
                 true;

@@ -72,7 +72,8 @@ final class MembersCommand extends CommandGroup {
             name = "add",
             description = {
                 "Add a node to the cluster: one that runs with an empty data directory, and waits to be added.",
-                "Returns when it has caught up and votes. To ask again does no harm."
+                "Returns when it has caught up and votes. To ask again does no harm.",
+                "Waits for --timeout if it is given; otherwise for up to 10m while the cluster has a leader."
             })
     static final class Add implements Callable<Integer> {
         private final Session session;
@@ -98,10 +99,8 @@ final class MembersCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            try (RegistryClient client = session.connect()) {
-                new MemberProgress(session, client)
-                        .until(node, true, () -> client.async().addMember(new NewMember(node, grpc, peer, raft, http)));
-            }
+            NewMember member = new NewMember(node, grpc, peer, raft, http);
+            new MemberProgress(session).until(node, true, client -> client.addMember(member));
             session.answer(
                     WriteJson.empty().put("member", node),
                     () -> session.terminal().answer("Added " + node + ": it votes."));
@@ -128,10 +127,7 @@ final class MembersCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            try (RegistryClient client = session.connect()) {
-                new MemberProgress(session, client)
-                        .until(node, false, () -> client.async().removeMember(node));
-            }
+            new MemberProgress(session).until(node, false, client -> client.removeMember(node));
             session.answer(
                     WriteJson.empty().put("member", node),
                     () -> session.terminal().answer("Removed " + node + '.'));

@@ -9,7 +9,9 @@ import io.serviceregistry.cli.local.NodeProcess;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.cli.time.Patience;
+import io.serviceregistry.client.NodeRole;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +59,9 @@ final class NodeStart {
 
     private ClusterReport await(Set<String> awaited, List<NodeProcess> started) {
         try (ClusterInspection inspection = ClusterInspection.of(session, cluster)) {
-            Patience patience = Patience.of(session.clock(), LIMIT, INTERVAL);
+            Duration timeout = session.options().timeoutOr(LIMIT);
+            Patience overall = Patience.of(session.clock(), Collections.max(List.of(LIMIT, timeout)), INTERVAL);
+            Patience running = Patience.of(session.clock(), timeout, INTERVAL);
             ClusterReport report;
             do {
                 report = inspection.look();
@@ -67,12 +71,24 @@ final class NodeStart {
                 if (serve(report, awaited)) {
                     return inspection.compare();
                 }
-            } while (patience.pause());
+                if (isStarting(report, started)) { // --timeout does not cover the start of a JVM
+                    running = Patience.of(session.clock(), timeout, INTERVAL);
+                }
+            } while (!running.remaining().isNegative() && overall.pause());
             throw new CliException(
                     ExitCode.UNAVAILABLE,
                     "NOT_HEALTHY",
-                    "after " + LIMIT.toSeconds() + " s " + report.complaint() + "; see the logs in " + cluster.root());
+                    "after " + overall.elapsed().toSeconds() + " s " + report.complaint() + "; see the logs in "
+                            + cluster.root());
         }
+    }
+
+    private static boolean isStarting(ClusterReport report, List<NodeProcess> started) {
+        return report.members().stream()
+                .filter(member ->
+                        started.stream().anyMatch(process -> process.node().id().equals(member.id())))
+                .map(MemberReport::status)
+                .anyMatch(status -> status == null || status.header().role() == NodeRole.NOT_SERVING);
     }
 
     /** Of all nodes: the whole cluster must serve. Of some: they must, together with a leader. */

@@ -12,6 +12,7 @@ import io.serviceregistry.cli.text.ShellWord;
 import io.serviceregistry.cli.time.Clock;
 import io.serviceregistry.client.RegistryClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,19 @@ public final class Session {
 
     /** A client of the registry that the options, the environment or the local cluster name. */
     RegistryClient connect() {
-        return connect(new Addresses(surroundings, this).forOneCall());
+        return connect(addressesForOneCall());
+    }
+
+    /** Like {@link #connect()}, with another deadline for calls than {@code --timeout}. */
+    RegistryClient connectWithin(Duration deadline) {
+        return client(addressesForOneCall(), trust.usual())
+                .callDeadline(deadline)
+                .build();
+    }
+
+    /** Returns the nodes that {@link #connect()} uses. */
+    List<String> addressesForOneCall() {
+        return new Addresses(surroundings, this).forOneCall();
     }
 
     /** A client that is to live for long: it also knows the nodes that are down now. */

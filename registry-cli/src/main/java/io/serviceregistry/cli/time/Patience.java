@@ -27,6 +27,11 @@ public final class Patience {
         return Duration.ofNanos(clock.monotonicNanos() - startedNanos);
     }
 
+    /** Returns the time until the limit; negative once it has passed. */
+    public Duration remaining() {
+        return limit.minus(elapsed());
+    }
+
     /** Waits until the condition holds; false when the limit was reached first. It is asked at least once. */
     public boolean await(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
