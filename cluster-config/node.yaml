@@ -176,7 +176,7 @@ checks:
   #   nodes        the ports of this cluster's nodes, on their machines
   allow: ""
 
-# The next three doors are also enabled by variables, as for a local cluster: REGISTRY_CONSUL_ENABLED=true.
+# `registryctl cluster up --all-apis` enables the next three APIs in a local cluster. Variables work too: REGISTRY_DNS_ENABLED=true.
 # A door with a port of its own answers there alone.
 
 # For clients of Eureka, under /eureka, /eureka/v2 and /v2. A token is the password in their URL.

@@ -3,11 +3,17 @@ package io.serviceregistry.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.cli.RegistryctlScript.Run;
 import io.serviceregistry.cli.command.RegistryCtl;
 import io.serviceregistry.cli.command.Surroundings;
+import io.serviceregistry.cli.testkit.PortOffsets;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemClock;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,13 +35,42 @@ class RegistryctlClusterTest {
     @BeforeAll
     static void upWithACluster() throws Exception {
         ctl = new RegistryctlScript(temporary);
-        up = ctl.run("cluster", "up", "--port-offset", Integer.toString(RegistryctlScript.PORT_OFFSET), "-o", "json");
+        up = ctl.run(
+                "cluster",
+                "up",
+                "--all-apis",
+                "--port-offset",
+                Integer.toString(PortOffsets.takeForAllApis()),
+                "-o",
+                "json");
         assertThat(up.exitCode()).as(up.toString()).isZero();
     }
 
     @AfterAll
     static void down() throws Exception {
         ctl.close();
+    }
+
+    @Test
+    void everyNodeServesTheOptionalApisOnItsOwnPorts() throws Exception {
+        JsonNode apis = up.json().get("apis");
+        assertThat(apis)
+                .hasSize(3)
+                .allSatisfy(addresses -> assertThat(addresses).hasSize(3).doesNotHaveDuplicates());
+        for (int node = 0; node < 3; node++) {
+            URI dns = URI.create("dns://" + apis.get("dns").get(node).asText());
+            new Socket(dns.getHost(), dns.getPort()).close();
+            assertServes("http://" + apis.get("consul").get(node).asText() + "/v1/catalog/datacenters", "dc1");
+            assertServes("http://" + apis.get("eureka").get(node).asText() + "/eureka/apps", "applications");
+        }
+    }
+
+    private static void assertServes(String url, String content) {
+        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
+            try (InputStream response = URI.create(url).toURL().openStream()) {
+                assertThat(response).asString(StandardCharsets.UTF_8).contains(content);
+            }
+        });
     }
 
     @Test

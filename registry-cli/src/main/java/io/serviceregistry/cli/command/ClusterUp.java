@@ -1,8 +1,11 @@
 package io.serviceregistry.cli.command;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.cluster.ClusterReport;
 import io.serviceregistry.cli.local.ClusterPlan;
+import io.serviceregistry.cli.local.LocalApi;
 import io.serviceregistry.cli.local.LocalCluster;
+import io.serviceregistry.cli.local.LocalNode;
 import io.serviceregistry.cli.local.NodeJvm;
 import io.serviceregistry.cli.local.NodeRestore;
 import io.serviceregistry.cli.outcome.CliException;
@@ -67,6 +70,13 @@ final class ClusterUp implements Callable<Integer> {
             description = "As --tls, and callers need rights; makes the first operator's token. Stays with the data.")
     private boolean secure;
 
+    @Option(
+            names = "--all-apis",
+            negatable = true,
+            description = "Also serve DNS from port 8601, the Consul API from 8501 and the Eureka API from 8761, with a"
+                    + " port per node; default: as before, or off.")
+    private @Nullable Boolean allApis;
+
     @Mixin
     private BesideOption beside = new BesideOption();
 
@@ -101,8 +111,24 @@ final class ClusterUp implements Callable<Integer> {
     private int start(LocalCluster cluster) {
         ClusterReport report =
                 new NodeStart(session, cluster).run(cluster.plan().nodes(), restart);
-        session.answer(NodeJson.of(report), () -> print(cluster, report));
+        ObjectNode json = NodeJson.of(report);
+        if (cluster.plan().allApis()) {
+            ObjectNode apis = json.putObject("apis");
+            for (LocalApi api : LocalApi.values()) {
+                addresses(cluster, api).forEach(apis.putArray(api.key())::add);
+            }
+        }
+        session.answer(json, () -> print(cluster, report));
         return 0;
+    }
+
+    private static List<String> addresses(LocalCluster cluster, LocalApi api) {
+        return cluster.plan().nodes().stream()
+                .map(node -> {
+                    int port = api.port(node, System.getenv());
+                    return port == 0 ? node.httpAddress() : LocalNode.HOST + ':' + port;
+                })
+                .toList();
     }
 
     private void restore(Path file) throws IOException {
@@ -111,8 +137,8 @@ final class ClusterUp implements Callable<Integer> {
         // Of each restore another: what was said by one restored cluster must not be taken for another's.
         String clusterId =
                 ClusterPlan.LOCAL + '-' + UUID.randomUUID().toString().substring(0, 8);
-        ClusterPlan plan =
-                new ClusterPlan(former.nodeCount(), former.portOffset(), clusterId, former.tls(), former.secure());
+        ClusterPlan plan = new ClusterPlan(
+                former.nodeCount(), former.portOffset(), clusterId, former.tls(), former.secure(), former.allApis());
         NodeRestore.Ended ended;
         try (ProgressLine progress = session.progress()) {
             ended = LocalCluster.restore(
@@ -147,7 +173,8 @@ final class ClusterUp implements Callable<Integer> {
                 offset,
                 clusterId,
                 withTls,
-                secure || existing.map(ClusterPlan::secure).orElse(false));
+                secure || existing.map(ClusterPlan::secure).orElse(false),
+                allApis != null ? allApis : existing.map(ClusterPlan::allApis).orElse(false));
     }
 
     private void print(LocalCluster cluster, ClusterReport report) {
@@ -158,6 +185,11 @@ final class ClusterUp implements Callable<Integer> {
         terminal.answer("");
         terminal.answer(style.paint(Tone.GOOD, "The cluster is up") + ": " + leader + " leads. Files are in "
                 + cluster.root() + ".");
+        if (cluster.plan().allApis()) {
+            for (LocalApi api : LocalApi.values()) {
+                terminal.answer(api.title() + ": " + String.join(", ", addresses(cluster, api)));
+            }
+        }
         cluster.findRoots()
                 .ifPresent(roots -> terminal.answer(
                         "It requires TLS. registryctl finds the CA by itself; other clients need " + roots + "."));

@@ -13,8 +13,10 @@ import java.util.stream.IntStream;
  * @param clusterId of which cluster the nodes are; fixed as well
  * @param tls whether the nodes require TLS; changes while all are stopped
  * @param secure whether callers need rights too; never taken back, as the data says so from then on
+ * @param allApis whether the nodes serve every {@link LocalApi}; changes while all are stopped
  */
-public record ClusterPlan(int nodeCount, int portOffset, String clusterId, boolean tls, boolean secure) {
+public record ClusterPlan(
+        int nodeCount, int portOffset, String clusterId, boolean tls, boolean secure, boolean allApis) {
     /** Of a cluster that began with an empty registry. */
     public static final String LOCAL = "local";
 
@@ -33,7 +35,7 @@ public record ClusterPlan(int nodeCount, int portOffset, String clusterId, boole
 
     /** Of a cluster that is open. */
     public ClusterPlan(int nodeCount, int portOffset, String clusterId, boolean tls) {
-        this(nodeCount, portOffset, clusterId, tls, false);
+        this(nodeCount, portOffset, clusterId, tls, false, false);
     }
 
     public ClusterPlan {
@@ -47,21 +49,31 @@ public record ClusterPlan(int nodeCount, int portOffset, String clusterId, boole
             throw new IllegalArgumentException(
                     "port offset: " + portOffset + " (expected: 0.." + MAX_PORT_OFFSET + ')');
         }
+        int excess = LocalApi.EUREKA.port(new LocalNode(nodeCount, portOffset)) - LocalApi.MAX_PORT;
+        if (allApis && excess > 0) {
+            throw new IllegalArgumentException(
+                    "port offset: " + portOffset + " (expected with --all-apis: 0.." + (portOffset - excess) + ')');
+        }
     }
 
     /** The same cluster at other ports. */
     public ClusterPlan elsewhere(int otherPortOffset) {
-        return new ClusterPlan(nodeCount, otherPortOffset, clusterId, tls, secure);
+        return new ClusterPlan(nodeCount, otherPortOffset, clusterId, tls, secure, allApis);
     }
 
     /** The same cluster with or without TLS. */
     public ClusterPlan withTls(boolean required) {
-        return new ClusterPlan(nodeCount, portOffset, clusterId, required, secure);
+        return new ClusterPlan(nodeCount, portOffset, clusterId, required, secure, allApis);
     }
 
     /** The same cluster with TLS and rights. */
     public ClusterPlan secured() {
-        return new ClusterPlan(nodeCount, portOffset, clusterId, true, true);
+        return new ClusterPlan(nodeCount, portOffset, clusterId, true, true, allApis);
+    }
+
+    /** Returns the same cluster with or without the optional APIs. */
+    public ClusterPlan withAllApis(boolean enabled) {
+        return new ClusterPlan(nodeCount, portOffset, clusterId, tls, secure, enabled);
     }
 
     /** The nodes in the order of their ids. */

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Starts processes that outlive the command and its terminal. */
@@ -17,15 +18,22 @@ final class DetachedProcess {
     private DetachedProcess() {}
 
     /** Starts it in that folder, writes down which process it is, and lets go of it. */
-    static void start(List<String> command, Path folder, Redirect output, Redirect errors, Path pidFile)
+    static void start(
+            List<String> command,
+            Map<String, String> variables,
+            Path folder,
+            Redirect output,
+            Redirect errors,
+            Path pidFile)
             throws IOException {
-        Process process = new ProcessBuilder(
+        ProcessBuilder builder = new ProcessBuilder(
                         Stream.concat(detached().stream(), command.stream()).toList())
                 .directory(folder.toFile())
                 .redirectInput(Redirect.from(NOTHING))
                 .redirectOutput(output)
-                .redirectError(errors)
-                .start();
+                .redirectError(errors);
+        builder.environment().putAll(variables);
+        Process process = builder.start();
         Instant started = process.info().startInstant().orElse(Instant.EPOCH); // gone already: never ours again
         new PidFile(process.pid(), started).write(pidFile);
     }

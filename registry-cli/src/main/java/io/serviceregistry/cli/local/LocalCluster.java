@@ -41,13 +41,16 @@ public final class LocalCluster {
         return folder.findPlan().map(plan -> new LocalCluster(folder, plan, clock));
     }
 
-    /** The cluster that lives in the folder, made now if there is none. Once it has data, only its security may change. */
+    /** The cluster that lives in the folder, made now if there is none. Once it has data, only its security and APIs may change. */
     public static LocalCluster findOrCreate(StateFolder folder, ClusterPlan wanted, Clock clock) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             Optional<ClusterPlan> existing = folder.findPlan();
             if (existing.isEmpty() || !folder.hasData(existing.get())) {
                 folder.create(wanted);
-            } else if (!existing.get().secured().equals(wanted.secured())) {
+            } else if (!existing.get()
+                    .withAllApis(false)
+                    .secured()
+                    .equals(wanted.withAllApis(false).secured())) {
                 throw new LocalClusterException("the cluster in " + folder.root() + " has "
                         + existing.get().nodeCount() + " nodes and port offset "
                         + existing.get().portOffset()
@@ -55,7 +58,7 @@ public final class LocalCluster {
             } else if (!existing.get().equals(wanted)) {
                 new LocalCluster(folder, existing.get(), clock)
                         .requireStopped(
-                                "to turn TLS on or off, or rights on, run 'cluster down' first: the data stays");
+                                "to turn TLS or --all-apis on or off, or rights on, run 'cluster down' first: the data stays");
                 folder.create(wanted);
             }
             return new LocalCluster(folder, wanted, clock);

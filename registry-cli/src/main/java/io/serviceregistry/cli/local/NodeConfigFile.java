@@ -4,6 +4,8 @@ import io.serviceregistry.cli.certs.CertsFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Writes the configuration that a local node is started with. */
 final class NodeConfigFile {
@@ -18,7 +20,18 @@ final class NodeConfigFile {
                         + quoted(new LocalOperator(folder.certs()).operators().toString()) + '\n'
                 : "";
         String checks = "checks:\n  allow: loopback\n"; // its services run on this machine too
-        Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls + auth + checks);
+        Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls + auth + checks + apis(plan, node));
+    }
+
+    /** A variable may enable an API too. Consul and Eureka then share the HTTP port, but DNS always needs a port per node. */
+    static String apis(ClusterPlan plan, LocalNode node) {
+        if (!plan.allApis()) {
+            int port = LocalApi.DNS.port(node);
+            return port > LocalApi.MAX_PORT ? "" : "dns: {port: " + port + "}\n";
+        }
+        return Stream.of(LocalApi.values())
+                .map(api -> api.key() + ": {enabled: true, port: " + api.port(node) + "}\n")
+                .collect(Collectors.joining());
     }
 
     /** The configuration of one node: the cluster as all nodes know it, then the node itself. */

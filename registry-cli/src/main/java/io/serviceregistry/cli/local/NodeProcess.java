@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,7 +71,11 @@ public final class NodeProcess {
 
     /** Why it could not listen, if a port of it is taken by somebody else. */
     Optional<String> findBusyPort() {
-        for (Map.Entry<String, Integer> port : node.ports().entrySet()) {
+        Map<String, Integer> ports = new LinkedHashMap<>(node.ports());
+        if (plan.allApis()) {
+            Stream.of(LocalApi.values()).forEach(api -> ports.put(api.title(), api.port(node, System.getenv())));
+        }
+        for (Map.Entry<String, Integer> port : ports.entrySet()) {
             try (ServerSocket probe = new ServerSocket()) {
                 probe.bind(new InetSocketAddress(InetAddress.getByName(LocalNode.HOST), port.getValue()), 1);
             } catch (IOException e) {
@@ -127,11 +132,13 @@ public final class NodeProcess {
             Files.deleteIfExists(folder.supervisorPid());
             Files.deleteIfExists(folder.supervisorState());
             allowRestarts();
+            Map<String, String> variables = LocalApi.portVariables(node, System.getenv());
             if (supervision.isPresent()) {
                 supervision.get().write(folder, jvm.command(folder));
                 Redirect log = Redirect.appendTo(folder.supervisorLog().toFile());
                 DetachedProcess.start(
                         List.of("/bin/sh", folder.supervisor().toString()),
+                        variables,
                         folder.root(),
                         log,
                         log,
@@ -139,6 +146,7 @@ public final class NodeProcess {
             } else {
                 DetachedProcess.start(
                         jvm.command(folder),
+                        variables,
                         folder.root(),
                         Redirect.appendTo(folder.log().toFile()),
                         Redirect.to(folder.errors().toFile()),

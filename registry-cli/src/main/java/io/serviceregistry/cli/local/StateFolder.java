@@ -25,6 +25,7 @@ public record StateFolder(Path root) {
     private static final String CLUSTER_ID = "cluster-id";
     private static final String TLS = "tls";
     private static final String SECURE = "secure";
+    private static final String ALL_APIS = "all-apis";
     static final String CERTS = "certs";
 
     public StateFolder {
@@ -45,7 +46,8 @@ public record StateFolder(Path root) {
                     number(properties, PORT_OFFSET),
                     properties.getProperty(CLUSTER_ID, ClusterPlan.LOCAL),
                     Boolean.parseBoolean(properties.getProperty(TLS)),
-                    Boolean.parseBoolean(properties.getProperty(SECURE))));
+                    Boolean.parseBoolean(properties.getProperty(SECURE)),
+                    Boolean.parseBoolean(properties.getProperty(ALL_APIS))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (IllegalArgumentException e) {
@@ -71,6 +73,7 @@ public record StateFolder(Path root) {
         properties.setProperty(CLUSTER_ID, plan.clusterId());
         properties.setProperty(TLS, Boolean.toString(plan.tls()));
         properties.setProperty(SECURE, Boolean.toString(plan.secure()));
+        properties.setProperty(ALL_APIS, Boolean.toString(plan.allApis()));
         try {
             Files.createDirectories(root);
             if (hadTls && !plan.tls()) {

@@ -47,6 +47,8 @@ class ClusterPlanTest {
         assertThat(folder.findPlan()).contains(new ClusterPlan(5, 20));
         folder.create(new ClusterPlan(3, 0, "local-1a").elsewhere(10));
         assertThat(folder.findPlan()).contains(new ClusterPlan(3, 10, "local-1a"));
+        folder.create(new ClusterPlan(3, 0).withAllApis(true).elsewhere(10));
+        assertThat(folder.findPlan().orElseThrow().allApis()).isTrue();
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.serviceregistry.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NodeConfigFileTest {
@@ -30,5 +32,37 @@ class NodeConfigFileTest {
         ClusterPlan plan = new ClusterPlan(3, 0);
         assertThat(NodeConfigFile.yaml(plan, plan.nodes().get(0), Path.of("/x: {y}/\"z\"\\")))
                 .contains("data-dir: \"/x: {y}/\\\"z\\\"\\\\\"\n");
+    }
+
+    @Test
+    void everyNodeHasItsOwnPortForEachApi() {
+        ClusterPlan plan = new ClusterPlan(3, 10);
+        LocalNode second = plan.nodes().get(1);
+
+        assertThat(NodeConfigFile.apis(plan, second)).isEqualTo("dns: {port: 8612}\n");
+        assertThat(NodeConfigFile.apis(plan.withAllApis(true), second)).isEqualTo("""
+                dns: {enabled: true, port: 8612}
+                consul: {enabled: true, port: 8512}
+                eureka: {enabled: true, port: 8772}
+                """);
+    }
+
+    @Test
+    void portVariableNamesThePortOfTheFirstNode() {
+        Map<String, String> environment =
+                Map.of("REGISTRY_DNS_PORT", "5353", "REGISTRY_CONSUL_PORT", "0", "REGISTRY_EUREKA_PORT", "x");
+
+        assertThat(LocalApi.portVariables(new LocalNode(3, 10), environment))
+                .isEqualTo(Map.of("REGISTRY_DNS_PORT", "5355", "REGISTRY_CONSUL_PORT", "0"));
+    }
+
+    @Test
+    void largestOffsetLeavesNoPortsForTheApis() {
+        ClusterPlan plan = new ClusterPlan(3, 57_000);
+
+        assertThat(NodeConfigFile.apis(plan, plan.nodes().get(0))).isEmpty();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> plan.withAllApis(true))
+                .withMessageContaining("0..56772");
     }
 }

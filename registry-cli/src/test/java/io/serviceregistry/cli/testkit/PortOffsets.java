@@ -7,13 +7,15 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Values for {@code --port-offset} whose ports no other test has, in this process or another. The ports lie above those of a cluster without
  * an offset, and below those of {@code FreePorts} and of the kernel. A process holds an offset by listening at the port before its first.
  */
 public final class PortOffsets {
-    private static final int COUNT = 60;
+    /** The ports of a node are 100 apart, so ten clusters fit into a block of 400. The blocks 800 and 1200 hold the optional APIs. */
+    private static final List<Integer> BLOCKS = List.of(400, 1_600, 2_000, 2_400);
 
     /** Until the process ends. */
     private static final List<ServerSocket> HELD = new ArrayList<>();
@@ -21,10 +23,19 @@ public final class PortOffsets {
     private PortOffsets() {}
 
     /** Another each time. */
-    public static synchronized int take() {
-        for (int i = 0; i < COUNT; i++) {
-            // The ports of a node are 100 apart, so ten clusters fit between each other in 400.
-            int offset = 400 * (1 + i / 10) + 10 * (i % 10);
+    public static int take() {
+        return takeOneOf(BLOCKS.stream()
+                .flatMap(block -> IntStream.range(0, 10).mapToObj(i -> block + 10 * i))
+                .toList());
+    }
+
+    /** Returns an offset for a cluster with {@code --all-apis}. */
+    public static int takeForAllApis() {
+        return takeOneOf(List.of(10, 20, 30, 40, 50));
+    }
+
+    private static synchronized int takeOneOf(List<Integer> offsets) {
+        for (int offset : offsets) {
             try {
                 HELD.add(listen(7_400 + offset));
                 for (LocalNode node : new ClusterPlan(5, offset).nodes()) {
@@ -37,7 +48,7 @@ public final class PortOffsets {
                 // somebody has it, or one of its ports
             }
         }
-        throw new IllegalStateException("none of " + COUNT + " port offsets is free");
+        throw new IllegalStateException("none of " + offsets.size() + " port offsets is free");
     }
 
     private static ServerSocket listen(int port) throws IOException {
