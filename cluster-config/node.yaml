@@ -144,6 +144,9 @@ auth:
   # A file with lines of a name and the SHA-256 of a token. These tokens may do everything through this node.
   # It is read as often as the files of TLS.
   operators: ""
+  # IP addresses or CIDR blocks of load balancers, such as [10.0.0.5, 10.1.0.0/24]. Their X-Forwarded-For header names the caller for
+  # Consul node names, rate limits and the audit log, by HTTP and gRPC. Each must set or append the header in every request.
+  trusted-proxies: ""
   # JWTs with this "iss" and "aud" name callers.
   jwt-issuer: ""
   jwt-audience: ""

@@ -27,6 +27,7 @@ final class ConfigKeys {
             TlsConfig.CA,
             TlsConfig.NODES_CA,
             AuthConfig.OPERATORS,
+            TrustedProxies.KEY,
             JwtConfig.ISSUER,
             JwtConfig.AUDIENCE,
             JwtConfig.KEYS,
@@ -85,6 +86,7 @@ final class ConfigKeys {
         keys.put("tls.connection-age", "1h");
         keys.put(AuthConfig.MODE, "open");
         keys.put(AuthConfig.OPERATORS, "");
+        keys.put(TrustedProxies.KEY, "");
         keys.put(JwtConfig.ISSUER, "");
         keys.put(JwtConfig.AUDIENCE, "");
         keys.put(JwtConfig.KEYS, "");

@@ -22,6 +22,7 @@ public record NodeConfig(
         LimitsConfig limits,
         TlsConfig tls,
         AuthConfig auth,
+        TrustedProxies proxies,
         BudgetConfig budget,
         AuditConfig audit,
         ChecksConfig checks,

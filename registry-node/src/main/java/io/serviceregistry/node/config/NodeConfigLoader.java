@@ -91,6 +91,7 @@ public final class NodeConfigLoader {
                         values.duration("tls.reload-every"),
                         values.duration("tls.connection-age")),
                 AuthConfig.read(values),
+                TrustedProxies.parse(values.list(TrustedProxies.KEY)),
                 new BudgetConfig(
                         values.number("budget.reads"),
                         values.number("budget.writes"),

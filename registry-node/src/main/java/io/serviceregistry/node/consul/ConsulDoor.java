@@ -24,9 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Puts the parts of this door together, and owns their threads. An HTTP server takes its {@link #routes}. */
 public final class ConsulDoor implements Door {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsulDoor.class);
+
     /** How late a blocking query may hear of a change; all changes within it are one answer. */
     private static final long TICK_MILLIS = 20;
 
@@ -111,7 +115,8 @@ public final class ConsulDoor implements Door {
     private Stream<Operation> writes() {
         Attempts attempts = new Attempts(catalogs, node.clock());
         Registrations registrations = node.useCases().registrations();
-        ServiceWrites services = new ServiceWrites(attempts, registrations, config);
+        ServiceWrites services =
+                new ServiceWrites(attempts, registrations, config, new RateLimitedLog(LOG::warn, node.clock()));
         Heartbeats heartbeats = new Heartbeats(attempts, registrations);
         MaintenanceWrites maintenance =
                 new MaintenanceWrites(attempts, registrations, node.useCases().administration());

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 
 /**
  * Finds the {@link Operation} of a request, its caller and his node. The node is the caller's address, unless he names one by the header
- * {@code X-Registry-Node} or the prefix {@code /_node/NAME}, as he must behind a proxy or NAT.
+ * {@code X-Registry-Node} or the prefix {@code /_node/NAME}, which is necessary behind NAT or an untrusted proxy.
  */
 record ConsulRoutes(List<Operation> operations, String datacenter) implements HttpRoutes {
     /** Everything at and below these is Consul's, served or not. {@code /v1/status} itself is the REST API's. */

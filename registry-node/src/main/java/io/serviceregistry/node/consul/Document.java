@@ -37,7 +37,11 @@ record Document(Node node, Service service, List<Label> checks, Maintenance main
             int passing,
             int warning,
             boolean tagOverride,
-            Map<String, Address> taggedAddresses) {}
+            Map<String, Address> taggedAddresses) {
+        String host(Node node) {
+            return address.isEmpty() ? node.address() : address;
+        }
+    }
 
     /**
      * What a check is called.
@@ -100,6 +104,6 @@ record Document(Node node, Service service, List<Label> checks, Maintenance main
 
     /** Where the service is called. */
     String host() {
-        return service.address().isEmpty() ? node.address() : service.address();
+        return service.host(node);
     }
 }

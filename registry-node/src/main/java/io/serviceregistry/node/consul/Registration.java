@@ -135,6 +135,11 @@ record Registration(
                 .toList());
     }
 
+    /** Returns the host at which the service is called. */
+    String host() {
+        return service.host(node);
+    }
+
     InstanceKey key(String namespace) {
         return InstanceKey.of(namespace, name, encoded(node.name()).replace("/", "%2F") + '/' + encoded(service.id()));
     }

@@ -2,6 +2,7 @@ package io.serviceregistry.node.consul;
 
 import io.serviceregistry.node.config.ConsulConfig;
 import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.config.TrustedProxies;
 import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.node.service.InstanceDraft;
@@ -12,9 +13,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Registers and deregisters services and their checks, by {@code /v1/agent} and by {@code /v1/catalog}. */
-record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfig config) {
+record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfig config, RateLimitedLog log) {
     /** That are asked whether their node is in maintenance: more than a host has, fewer than a fleet behind one address. */
     private static final int MAX_NEIGHBOURS = 256;
+
+    private static final String REPLACED =
+            "Service ID %s of Consul node %s at %s was replaced by one at %s, registered from %s."
+                    + " If these are different hosts behind a proxy, make it send X-Forwarded-For and add it to "
+                    + TrustedProxies.KEY
+                    + "; behind NAT, send X-Registry-Node or use unique IDs";
 
     CompletableFuture<Void> register(Call call) {
         Registration registration = Registration.ofAgent(call.node(), call.body());
@@ -22,7 +29,11 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
         return attempts.insist(
                 call,
                 seen -> register(
-                        call, seen, registration, check -> keep && check.label().added()));
+                                call,
+                                seen,
+                                registration,
+                                check -> keep && check.label().added())
+                        .thenRun(() -> warnOfOtherHost(call, seen, registration)));
     }
 
     CompletableFuture<Void> deregister(Call call) {
@@ -130,6 +141,21 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
                 .orElseGet(() -> given.with(new Document.Maintenance("", maintenanceOf(node, seen))));
         return put(call, seen, registration)
                 .thenCompose(done -> Attempts.each(renamed.stream(), old -> remove(call, old)));
+    }
+
+    /** Hosts that share a node name overwrite each other's services, and every one of them is told 200. */
+    private void warnOfOtherHost(Call call, Seen before, Registration given) {
+        before.writable(before.catalog()
+                        .withId(given.node().name(), given.service().id()))
+                .filter(old -> old.isOfThisDoor() && !old.document().copied())
+                .map(old -> old.document().host())
+                .filter(host -> !host.equals(given.host()))
+                .forEach(host -> log.warn(REPLACED.formatted(
+                        Quoted.of(given.service().id()),
+                        Quoted.of(given.node().name()),
+                        Quoted.of(host),
+                        Quoted.of(given.host()),
+                        call.caller().address())));
     }
 
     /** Of an instance that the caller may register: nobody else's word keeps his service out. */

@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.DoorConfig;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.TrustedProxies;
 import io.serviceregistry.node.connection.ConnectionRoom;
 import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.tls.Tls;
@@ -17,7 +18,12 @@ import java.util.Optional;
  *
  * @param key named when the address cannot be had
  */
-public record Listener(String key, InetSocketAddress address, Tls tls, ConnectionRoom room) {
+public record Listener(String key, InetSocketAddress address, Tls tls, ConnectionRoom room, TrustedProxies proxies) {
+    /** A listener that trusts no proxy. */
+    public Listener(String key, InetSocketAddress address, Tls tls, ConnectionRoom room) {
+        this(key, address, tls, room, TrustedProxies.NONE);
+    }
+
     /** For the clients of a node. */
     public static Listener forClients(NodeConfig config, Tls tls, Rooms rooms) {
         return of(config, tls, rooms.clients(), "grpc", config.self().grpc());
@@ -31,7 +37,12 @@ public record Listener(String key, InetSocketAddress address, Tls tls, Connectio
     /** For the clients of a door with a port of its own, on the host at which the node takes its other clients. */
     public static Listener forDoor(NodeConfig config, DoorConfig door, Tls tls, Rooms rooms) {
         Address bound = config.bind(config.self().http().orElse(config.self().grpc()));
-        return new Listener(door.portKey(), new InetSocketAddress(bound.host(), door.port()), tls, rooms.clients());
+        return new Listener(
+                door.portKey(),
+                new InetSocketAddress(bound.host(), door.port()),
+                tls,
+                rooms.clients(),
+                config.proxies());
     }
 
     /** For the other nodes. */
@@ -46,7 +57,11 @@ public record Listener(String key, InetSocketAddress address, Tls tls, Connectio
                 .indexOf(config.node().id());
         Address bound = config.bind(known);
         return new Listener(
-                "cluster.members[" + place + "]." + name, new InetSocketAddress(bound.host(), bound.port()), tls, room);
+                "cluster.members[" + place + "]." + name,
+                new InetSocketAddress(bound.host(), bound.port()),
+                tls,
+                room,
+                config.proxies());
     }
 
     /** Starts a server. */

@@ -1,12 +1,17 @@
 package io.serviceregistry.node.http;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import io.serviceregistry.node.auth.Credentials;
+import io.serviceregistry.node.config.TrustedProxies;
 import io.serviceregistry.node.service.Caller;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +20,18 @@ public final class HttpCallers {
     /** As long as a call of gRPC without a deadline. */
     private static final Duration BUDGET = Duration.ofSeconds(10);
 
+    private static final AttributeKey<InetAddress> ADDRESS = AttributeKey.valueOf(HttpCallers.class, "ADDRESS");
+
     private HttpCallers() {}
+
+    /** Returns the decorator that determines the address of each caller. */
+    static DecoratingHttpServiceFunction behind(TrustedProxies proxies) {
+        return (service, context, request) -> {
+            InetAddress peer = context.remoteAddress().getAddress();
+            context.setAttr(ADDRESS, proxies.caller(peer, request.headers().getAll(TrustedProxies.HEADER)));
+            return service.serve(context, request);
+        };
+    }
 
     /** The caller of a request. */
     public static Caller of(ServiceRequestContext request) {
@@ -32,7 +48,9 @@ public final class HttpCallers {
     }
 
     private static Caller caller(ServiceRequestContext request, Credentials credentials) {
-        return new Caller(request.remoteAddress().getAddress().getHostAddress(), BUDGET, credentials);
+        InetAddress address = Objects.requireNonNullElse(
+                request.attr(ADDRESS), request.remoteAddress().getAddress());
+        return new Caller(address.getHostAddress(), BUDGET, credentials);
     }
 
     private static List<String> authorization(ServiceRequestContext request) {

@@ -53,6 +53,7 @@ public final class HttpServer implements Door {
                 .disableServerHeader()
                 .errorHandler(new ProblemErrors());
         routes.forEach(each -> each.addTo(builder));
+        builder.decorator(HttpCallers.behind(listener.proxies()));
         builder.decorator(SeatedRequests::new);
         builder.decorator(service -> new ObservedRequests(service, observer));
         this.server = builder.build();

@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.serviceregistry.node.auth.Credentials;
+import io.serviceregistry.node.config.TrustedProxies;
 import io.serviceregistry.node.service.Caller;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -17,9 +18,17 @@ import java.util.Objects;
 final class Callers implements ServerInterceptor {
     static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> FORWARDED_FOR =
+            Metadata.Key.of(TrustedProxies.HEADER, Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<String> ADDRESS = Context.keyWithDefault("caller-address", "");
     private static final Context.Key<Credentials> CREDENTIALS =
             Context.keyWithDefault("caller-credentials", Credentials.NONE);
+
+    private final TrustedProxies proxies;
+
+    Callers(TrustedProxies proxies) {
+        this.proxies = proxies;
+    }
 
     /** The caller of this thread's call. */
     static Caller current() {
@@ -39,8 +48,9 @@ final class Callers implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        Iterable<String> forwardedFor = Objects.requireNonNullElse(headers.getAll(FORWARDED_FOR), List.of());
         String address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
-                ? remote.getAddress().getHostAddress()
+                ? proxies.caller(remote.getAddress(), forwardedFor).getHostAddress()
                 : "";
         Credentials credentials = Credentials.of(
                 Objects.requireNonNullElse(headers.getAll(AUTHORIZATION), List.of()),

@@ -65,7 +65,7 @@ public final class GrpcServer implements Door {
         this.server = builder.addStreamTracerFactory(room)
                 .addStreamTracerFactory(messages)
                 .intercept(room)
-                .intercept(new Callers())
+                .intercept(new Callers(listener.proxies()))
                 .intercept(messages)
                 .addService(ServerInterceptors.intercept(health.getHealthService(), streams))
                 .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), streams))

@@ -53,6 +53,20 @@ class ConsulWritesTest {
     }
 
     @Test
+    void anUntrustedProxyNamesNoNodeAndAReplacementFromAnotherAddressIsLogged() {
+        try (Warnings log = new Warnings()) {
+            for (String host : List.of("192.0.2.1", "192.0.2.1", "192.0.2.2")) {
+                agent.register("'Name':'web','Address':'" + host + "'", "X-Forwarded-For", host);
+            }
+            assertThat(agent.spec("web").key().instanceId()).isEqualTo("127.0.0.1/web");
+            assertThat(log.lines)
+                    .singleElement()
+                    .asString()
+                    .containsSubsequence("web", "192.0.2.1", "192.0.2.2", "auth.trusted-proxies");
+        }
+    }
+
+    @Test
     void aServiceComesBackWholeAndOtherDoorsSeeWhatFits() throws Exception {
         String given = """
                 'ID':'a/b ü','Address':'fd00::7','Port':443,'Tags':['z','urlprefix-/ strip=/x','a'],'Meta':{'zone':'eu','secure':'true'},
