@@ -9,10 +9,12 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.http.Problem;
 import io.serviceregistry.node.http.Problems;
 import io.serviceregistry.node.service.FeatureLevelTooLowException;
+import io.serviceregistry.node.service.InvalidFieldException;
 
 /** Answers as Eureka's clients take them: empty or JSON. */
 final class Answers {
@@ -34,11 +36,28 @@ final class Answers {
 
     /** Whatever another attempt may cure is 503: clients then go to the next node, and Eureka servers send their batch again. */
     static AggregatedHttpResponse failure(Throwable thrown) {
-        Problem problem = Problems.of(thrown, Failures.Kind.READ);
+        Problem problem = Problems.of(inEurekaTerms(thrown), Failures.Kind.READ);
         boolean passing = problem.status().equals(HttpStatus.GATEWAY_TIMEOUT)
                 || StoredInstance.isOvertaken(thrown)
                 || Failures.cause(thrown) instanceof FeatureLevelTooLowException;
         return error(passing ? HttpStatus.SERVICE_UNAVAILABLE : problem.status(), problem.detail());
+    }
+
+    private static Throwable inEurekaTerms(Throwable thrown) {
+        if (!(Failures.cause(thrown) instanceof InvalidFieldException wrong)) {
+            return thrown;
+        }
+        return switch (wrong.field().replaceFirst("^instance\\.", "")) {
+            case "key.service" -> wrong.under("app");
+            case "key.instance_id" -> wrong.under("instanceId");
+            case "origin.document" ->
+                InvalidFieldException.noting(
+                        "metadata",
+                        "too large",
+                        "at most " + Origin.MAX_DOCUMENT_BYTES
+                                + " bytes together with the other fields of the instance");
+            default -> thrown;
+        };
     }
 
     /** Some clients send the password of their URL only when they are asked for it. */

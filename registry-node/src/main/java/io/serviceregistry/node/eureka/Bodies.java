@@ -3,25 +3,49 @@ package io.serviceregistry.node.eureka;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.MediaType;
 import io.serviceregistry.node.http.BodyText;
 import io.serviceregistry.node.http.RequestJson;
 import io.serviceregistry.node.service.InvalidFieldException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 
 /** The body of a request, told by what it begins with: JSON or XML, plain or gzipped. */
 final class Bodies {
+    private static final Pattern DECLARATION =
+            Pattern.compile("\\s*<\\?xml\\s[^>]*?encoding\\s*=\\s*[\"']([A-Za-z][\\w.-]*)[\"']");
+    private static final int MAX_DECLARATION_BYTES = 256;
+
     private Bodies() {}
 
     /** As JSON; throws {@link InvalidFieldException}. {@code maxBytes} holds for what is unpacked. */
     static JsonNode read(AggregatedHttpRequest request, int maxBytes) {
         byte[] bytes = unpacked(request.content().array(), maxBytes);
-        String text = BodyText.of(request.contentType(), bytes).stripLeading();
+        String text = BodyText.of(withDeclaredCharset(request.contentType(), bytes), bytes)
+                .stripLeading();
         return text.startsWith("<")
                 ? XmlReader.read(text)
                 : RequestJson.read(AggregatedHttpRequest.of(request.headers(), HttpData.wrap(bytes)));
+    }
+
+    /** The encoding of an XML declaration applies unless the content type names a charset (RFC 7303, 3.2). */
+    private static @Nullable MediaType withDeclaredCharset(@Nullable MediaType type, byte[] body) {
+        Matcher declared = DECLARATION.matcher(
+                new String(body, 0, Math.min(body.length, MAX_DECLARATION_BYTES), StandardCharsets.ISO_8859_1));
+        if (!declared.lookingAt() || (type != null && type.parameters().containsKey("charset"))) {
+            return type;
+        }
+        if (!Charset.isSupported(declared.group(1))) {
+            throw new InvalidFieldException("encoding", declared.group(1), "a known charset, such as UTF-8");
+        }
+        return MediaType.APPLICATION_XML_UTF_8.withCharset(Charset.forName(declared.group(1)));
     }
 
     private static byte[] unpacked(byte[] body, int maxBytes) {

@@ -24,6 +24,12 @@ final class InstanceReader {
             "asgName",
             "sid");
 
+    private static final List<String> PORT_FIELDS = List.of("$", "@enabled", "port", "enabled");
+    private static final int MAX_PORT = 65_535;
+
+    /** Spring registers this if its web server is disabled. */
+    private static final int NO_PORT = -1;
+
     private static final String AMAZON = "Amazon";
     private static final List<String> DATA_CENTERS = List.of("MyOwn", AMAZON, "Netflix");
 
@@ -37,7 +43,7 @@ final class InstanceReader {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put(
                 "instanceId",
-                given.text("instanceId", dataCenter.object("metadata").text("instance-id", host)));
+                id(given.text("instanceId", dataCenter.object("metadata").text("instance-id", host))));
         json.put("hostName", host);
         json.put("app", given.required("app").toUpperCase(Locale.ROOT));
         json.put("ipAddr", given.required("ipAddr"));
@@ -67,12 +73,29 @@ final class InstanceReader {
         return EurekaStatus.find(text).orElse(EurekaStatus.UNKNOWN).name();
     }
 
-    private static ObjectNode port(Fields instance, String name, int number, boolean enabled) {
+    /** A path cannot contain a control character, so such an instance could never be renewed or cancelled. */
+    private static String id(String id) {
+        if (id.chars().anyMatch(Character::isISOControl)) {
+            throw new InvalidFieldException("instanceId", id, "no control characters");
+        }
+        return id;
+    }
+
+    /** Accepts a number, Eureka's {@code $} and {@code @enabled}, or the names of the Java fields, {@code port} and {@code enabled}. */
+    private static ObjectNode port(Fields instance, String name, int defaultNumber, boolean defaultEnabled) {
         Fields port = new Fields(instance.json().path(name));
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("$", port.json().isObject() ? port.number("$", number) : instance.number(name, number))
-                .put("@enabled", Boolean.toString(port.flag("@enabled", enabled)));
+        boolean hasNumber = !port.text("$", port.text("port")).isEmpty();
+        if (!hasNumber && port.json().properties().stream().anyMatch(field -> !PORT_FIELDS.contains(field.getKey()))) {
+            throw new InvalidFieldException(name, port.json().toString(), "{\"$\": 8080, \"@enabled\": true}");
+        }
+        int number = port.json().isObject()
+                ? port.number("$", port.number("port", defaultNumber))
+                : instance.number(name, defaultNumber);
+        boolean enabled = port.flag("@enabled", port.flag("enabled", defaultEnabled));
+        if (enabled && (number < NO_PORT || number > MAX_PORT)) {
+            throw new InvalidFieldException(name, Integer.toString(number), "0.." + MAX_PORT);
+        }
+        return JsonNodeFactory.instance.objectNode().put("$", number).put("@enabled", Boolean.toString(enabled));
     }
 
     private static ObjectNode dataCenter(Fields given) {

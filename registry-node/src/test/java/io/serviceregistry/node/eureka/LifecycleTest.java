@@ -20,6 +20,7 @@ import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.LoggedRegistry;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,29 @@ class LifecycleTest {
         assertThat(door.shown("ORDERS/a")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
         assertThat(client.get("/instances/a").json().at("/instance/metadata"))
                 .isEqualTo(EurekaClient.parse("{'a b': 'kept aside', 'k': 'v', 'weight': '3'}"));
+    }
+
+    @Test
+    void aPortMayHaveTheFieldNamesOfTheJavaClass() {
+        client.register(
+                "ORDERS/a", "'port': {'port': 80, 'enabled': false}, 'securePort': {'port': 443, 'enabled': true}");
+
+        assertThat(door.stored("orders/a").endpoints())
+                .extracting(Endpoint::uri)
+                .containsExactly("https://h1:443", "https://10.0.0.7:443");
+    }
+
+    @Test
+    void xmlIsReadInTheEncodingThatItDeclares() {
+        String xml = """
+                <?xml version="1.0" encoding="ISO-8859-1"?>
+                <instance><instanceId>a</instanceId><hostName>h</hostName><app>ORDERS</app><ipAddr>10.0.0.7</ipAddr>
+                <dataCenterInfo><name>MyOwn</name></dataCenterInfo><metadata><by>M\u00fcller</by></metadata></instance>""";
+
+        assertThat(client.send("POST", "/apps/ORDERS", xml.getBytes(StandardCharsets.ISO_8859_1))
+                        .status())
+                .isEqualTo(204);
+        assertThat(door.stored("orders/a").metadata()).containsEntry("by", "M\u00fcller");
     }
 
     @Test
@@ -263,6 +287,11 @@ class LifecycleTest {
                 "'dataCenterInfo': null",
                 "'dataCenterInfo': {'name': 'Moon'}",
                 "'port': 'x'",
+                "'port': 70000",
+                "'port': {'number': 80}",
+                "'securePort': {'$': -443, '@enabled': true}",
+                "'instanceId': 'a\\u0001b'",
+                "'metadata': {'a': '" + "x".repeat(30_000) + "'}",
                 "'countryId': 1e30",
                 "'metadata': []",
                 "'vipAddress': {}",
