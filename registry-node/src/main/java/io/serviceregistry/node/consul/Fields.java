@@ -103,6 +103,11 @@ final class Fields {
     /** Refuses a field that says something and was not read: its sender would rely on it. */
     void requireAllRead(String... harmless) {
         Stream.of(harmless).map(Fields::plain).forEach(read::add);
+        // Clients that were written for Consul Enterprise name the default of each.
+        Stream.of("namespace", "partition")
+                .filter(name -> fields.containsKey(name)
+                        && fields.get(name).getValue().asText().equals("default"))
+                .forEach(read::add);
         fields.forEach((name, field) -> {
             if (!read.contains(name) && says(field.getValue())) {
                 throw Refusal.invalid("The field " + Quoted.of(field.getKey()) + " is not served by this registry");

@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.http.Problem;
 import io.serviceregistry.node.http.Problems;
@@ -19,12 +20,18 @@ import java.util.concurrent.RejectedExecutionException;
 final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** What Consul's clients call the fields of an instance. */
+    /** Consul's names for the fields of an instance, by a pattern of their paths. No path matches two. */
     private static final Map<String, String> FIELDS = Map.of(
-            "instance.key.service", "Name",
-            "instance.key.instance_id", "ID",
-            "instance.endpoints[0].uri", "Address",
-            "instance.metadata", "Meta");
+            "key\\.service", "Name",
+            "key\\.instance_id", "ID",
+            "endpoints\\[0]\\.uri", "Address",
+            "metadata.*", "Meta",
+            "checks|endpoints", "Checks",
+            "checks.*\\.path|endpoints\\[[1-9].*", "check target",
+            "checks.*\\.method", "check Method",
+            "checks.*\\.headers.*", "check Header",
+            "checks.*\\.successes", "check SuccessBeforePassing",
+            "checks.*\\.failures", "check FailuresBeforeCritical");
 
     private final int status;
 
@@ -52,8 +59,13 @@ final class Refusal extends RuntimeException {
             return refusal;
         }
         if (cause instanceof InvalidFieldException wrong) {
+            String path = wrong.field().replaceFirst("^instance\\.", "");
+            if (path.equals("origin.document") && wrong.rule().endsWith(" bytes")) {
+                return invalid("Invalid service: Tags, TaggedAddresses and the names and Notes of checks exceed "
+                        + Origin.MAX_DOCUMENT_BYTES + " bytes in all");
+            }
             for (Map.Entry<String, String> field : FIELDS.entrySet()) {
-                if (wrong.field().startsWith(field.getKey())) {
+                if (path.matches(field.getKey())) {
                     return invalid("Invalid " + wrong.under(field.getValue()).getMessage());
                 }
             }

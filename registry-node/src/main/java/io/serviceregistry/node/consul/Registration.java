@@ -89,11 +89,14 @@ record Registration(
                 listing.maintenance());
     }
 
-    /** A path loses a slash at its end and blanks around a name, so such an id could never be renewed or removed. */
+    /**
+     * A path loses a slash at its end and blanks around a name, and cannot contain a control character, so such an id could never be
+     * renewed or removed.
+     */
     static void requireFitForAPath(String id) {
-        if (id.endsWith("/") || !id.equals(id.strip())) {
-            throw Refusal.invalid(
-                    "Invalid ID: " + Quoted.of(id) + " (expected: no slash at its end, no blanks around it)");
+        if (id.endsWith("/") || !id.equals(id.strip()) || id.chars().anyMatch(Character::isISOControl)) {
+            throw Refusal.invalid("Invalid ID: " + Quoted.of(id)
+                    + " (expected: no slash at its end, no blanks around it, no control characters)");
         }
     }
 

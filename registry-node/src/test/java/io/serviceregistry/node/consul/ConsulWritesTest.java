@@ -285,6 +285,20 @@ class ConsulWritesTest {
     }
 
     @Test
+    void theDefaultNamespaceAndPartitionMayBeNamedInABody() {
+        assertThat(agent.ask("PUT agent/service/register {'Name':'a','Namespace':'default','Partition':'default',"
+                        + "'Check':{'TTL':'10s','Namespace':'default'}}"))
+                .startsWith("200");
+    }
+
+    @Test
+    void theSizeLimitIsReportedWithConsulsFieldNames() {
+        assertThat(agent.ask("PUT agent/service/register {'Name':'a','Check':{'TTL':'10s','Notes':'"
+                        + "x".repeat(60_000) + "'}}"))
+                .startsWith("400 Invalid service: Tags, TaggedAddresses and the names and Notes of checks exceed");
+    }
+
+    @Test
     void whatIsWrongOrNotServedIsToldSoAndChangesNothing() {
         """
         REGISTER                                              | 400 Missing service name
@@ -309,7 +323,11 @@ class ConsulWritesTest {
         CHECKS {'TTL':'1s'},{'TTL':'2s'}]}                    | 400 Invalid check: a second TTL
         CHECKS {'TTL':'10'}]}                                 | 400 Invalid TTL
         CHECKS {'TTL':'0s'}]}                                 | 400 Invalid check: TTL
-        CHECKS {'TTL':'25h'}]}                                | 400 instance.lease.ttl_millis
+        CHECKS {'TTL':'25h'}]}                                | 400 Invalid check: TTL must be at most 24h
+        CHECKS {'HTTP':'http://h','Interval':'1s','Method':'FETCH'}]} | 400 Invalid check Method
+        CHECKS {'TTL':'1s','CheckID':'a\\u0001b'}]}            | 400 Invalid ID
+        REGISTER {'Name':'a','ID':'a\\u0001b'}                 | 400 Invalid ID
+        REGISTER {'Name':'a','Namespace':'other'}             | 400 The field 'Namespace'
         CHECKS {'HTTP':'http://h'}]}                          | 400 Invalid check: Interval
         CHECKS {'TCP':'h','Interval':'1s'}]}                  | 400 Invalid check: TCP
         CHECKS {'HTTP':'http://h','Interval':'1s','Body':'x'}]} | 400 The field 'Body'
