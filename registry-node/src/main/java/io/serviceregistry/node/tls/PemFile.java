@@ -1,10 +1,11 @@
 package io.serviceregistry.node.tls;
 
-import io.serviceregistry.node.config.ConfigException;
-import io.serviceregistry.node.config.TextFile;
 import io.serviceregistry.node.config.TlsConfig;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -29,12 +30,25 @@ import java.util.regex.Pattern;
 record PemFile(String key, Path path, String text) {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
 
+    /** Whitespace, no-break spaces in UTF-8 or Latin-1, and line breaks that JSON or a variable left as escapes. */
+    private static final Pattern NOT_BASE64 =
+            Pattern.compile("\\s|\\xC2?\\xA0|\\xE2[\\x80\\x81][\\x80-\\xBF]|\\\\[rn]");
+
+    private static final int MAX_BYTES = 4 << 20; // all public roots together have a quarter of a megabyte
+    private static final int DER_SEQUENCE = 0x30;
+
     static PemFile read(String key, Path path) throws UnusableFilesException {
-        try {
-            return new PemFile(key, path, TextFile.read(path));
-        } catch (ConfigException e) {
-            throw new UnusableFilesException(
-                    key, path, "is no PEM text (DER and PKCS #12 are not read): " + e.getMessage());
+        try (InputStream in = Files.newInputStream(path)) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw new UnusableFilesException(key, path, "has more than " + MAX_BYTES + " bytes");
+            }
+            // The blocks are ASCII, and so is UTF-16 without its zeros. The text between them may have any encoding.
+            String text = new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "");
+            if (bytes.length > 1 && bytes[0] == DER_SEQUENCE && bytes[1] < 0 && !text.contains("-----BEGIN")) {
+                throw new UnusableFilesException(key, path, "is no PEM text (DER and PKCS #12 are not read)");
+            }
+            return new PemFile(key, path, text);
         } catch (NoSuchFileException e) {
             throw new UnusableFilesException(key, path, "is not there");
         } catch (IOException e) {
@@ -106,7 +120,7 @@ record PemFile(String key, Path path, String text) {
 
     private record Block(String label, String body) {
         byte[] bytes() {
-            return Base64.getDecoder().decode(body.replaceAll("[\\s\\h]", ""));
+            return Base64.getDecoder().decode(NOT_BASE64.matcher(body).replaceAll(""));
         }
     }
 }

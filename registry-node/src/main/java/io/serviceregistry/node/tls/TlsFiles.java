@@ -41,6 +41,10 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
             throw cert.unusable("names " + NodeNames.describe(chain[0]) + " (expected: the one URI "
                     + names.uriOf(nodeId) + " in the first certificate)");
         }
+        Optional<String> unsupported = CertificateChain.findUnsupportedKey(chain[0]);
+        if (unsupported.isPresent()) {
+            throw cert.unusable("has " + unsupported.get() + " (expected: " + CertificateChain.SUPPORTED_KEYS + ')');
+        }
         for (X509Certificate each : chain) {
             try {
                 each.checkValidity();
@@ -80,7 +84,7 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
     }
 
     private X509Certificate[] chain() throws UnusableFilesException {
-        return cert.certificates().toArray(X509Certificate[]::new);
+        return CertificateChain.leafFirst(cert.certificates()).toArray(X509Certificate[]::new);
     }
 
     private static SSLContext context(KeyManagerFactory keys, TrustManager trust) throws GeneralSecurityException {

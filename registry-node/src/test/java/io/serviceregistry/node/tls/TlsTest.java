@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -99,6 +100,35 @@ class TlsTest {
         Files.writeString(files.key(), text, Charset.forName(charset));
 
         assertThat(open().status().expiresAtMillis()).isPositive();
+    }
+
+    @Test
+    void latin1CommentsEscapedLineBreaksAndAReversedChainAreRead() throws Exception {
+        Authority intermediate = authority.below();
+        X509Bundle own = intermediate.node("test", "n1");
+        Files.writeString(
+                files.cert(),
+                "friendlyName: M\u00fcller\n" + intermediate.root().getCertificatePEM() + own.getCertificatePEM(),
+                Charset.forName("ISO-8859-1"));
+        Files.writeString(
+                files.key(), own.getPrivateKeyPEM().replace("\r", "\\r").replace("\n", "\\n"));
+
+        assertThat(open().status().expiresAtMillis()).isPositive();
+    }
+
+    @Test
+    void anUnsupportedKeyTypeIsNamed() throws Exception {
+        files.use(authority.node("test", "n1"));
+        Files.writeString(
+                files.cert(),
+                authority
+                        .issue(Authority.request(N1)
+                                .publicKey(KeyPairGenerator.getInstance("X25519")
+                                        .generateKeyPair()
+                                        .getPublic()))
+                        .getCertificatePEM());
+
+        assertRefused("tls.cert: ", "has a key of the unsupported type XDH");
     }
 
     @ParameterizedTest

@@ -19,11 +19,14 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
     /** Throws IllegalArgumentException for files of no use: a node would end the handshake without saying why. */
     static OwnCertificate read(Path certificate, Path key) {
         AsciiFile file = new AsciiFile("TLS certificate", certificate, "a valid certificate in PEM");
-        List<X509Certificate> chain = RootsFile.read(file);
+        List<X509Certificate> chain = CertificateChain.leafFirst(RootsFile.read(file));
         X509Certificate own = chain.get(0);
         if (own.getNotAfter().toInstant().isBefore(Instant.now())) {
             throw file.wrong("expired at " + own.getNotAfter().toInstant());
         }
+        CertificateChain.findUnsupportedKey(own).ifPresent(unsupported -> {
+            throw new AsciiFile(file.role(), certificate, CertificateChain.SUPPORTED_KEYS).wrong("has " + unsupported);
+        });
         return new OwnCertificate(chain, otherHalf(own.getPublicKey(), key));
     }
 
@@ -34,7 +37,7 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
             throw file.wrong("holds no key, or an encrypted one");
         }
         try {
-            byte[] bytes = Base64.getMimeDecoder().decode(block.group(2));
+            byte[] bytes = Base64.getMimeDecoder().decode(RootsFile.base64(block.group(2)));
             return PrivateKeys.otherHalf(
                     block.group(1) == null ? bytes : PrivateKeys.toPkcs8(bytes, certified), certified);
         } catch (GeneralSecurityException | RuntimeException e) {

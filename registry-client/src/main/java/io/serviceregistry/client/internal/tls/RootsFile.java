@@ -8,11 +8,17 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads certificates from PEM as editors, shells and OpenSSL leave it. */
 final class RootsFile {
-    private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
-    private static final String END = "-----END CERTIFICATE-----";
+    /** OpenSSL appends trust settings to a TRUSTED CERTIFICATE; they are ignored. */
+    private static final Pattern BEGIN = Pattern.compile("-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----");
+
+    /** Whitespace, no-break spaces in UTF-8 or Latin-1, and line breaks that JSON or a variable left as escapes. */
+    private static final Pattern NOT_BASE64 =
+            Pattern.compile("\\s|\\xC2?\\xA0|\\xE2[\\x80\\x81][\\x80-\\xBF]|\\\\[rn]");
 
     private RootsFile() {}
 
@@ -28,13 +34,14 @@ final class RootsFile {
     static List<X509Certificate> read(AsciiFile file) {
         String text = file.text();
         List<X509Certificate> roots = new ArrayList<>();
-        for (int begin = text.indexOf(BEGIN); begin >= 0; begin = text.indexOf(BEGIN, begin + 1)) {
-            int end = text.indexOf(END, begin + BEGIN.length());
+        Matcher begin = BEGIN.matcher(text);
+        while (begin.find()) {
+            int end = text.indexOf("-----END " + begin.group(1) + "-----", begin.end());
             if (end < 0) {
                 throw file.wrong("ends within a certificate");
             }
             try {
-                roots.add(certificate(text.substring(begin + BEGIN.length(), end)));
+                roots.add(certificate(text.substring(begin.end(), end)));
             } catch (CertificateException | IllegalArgumentException e) {
                 throw file.wrong("is damaged in certificate " + (roots.size() + 1));
             }
@@ -45,8 +52,13 @@ final class RootsFile {
         return List.copyOf(roots);
     }
 
-    private static X509Certificate certificate(String base64) throws CertificateException {
-        byte[] encoded = Base64.getDecoder().decode(base64.replaceAll("\\s", ""));
+    /** Returns the body of a PEM block without its layout. */
+    static String base64(String body) {
+        return NOT_BASE64.matcher(body).replaceAll("");
+    }
+
+    private static X509Certificate certificate(String body) throws CertificateException {
+        byte[] encoded = Base64.getDecoder().decode(base64(body));
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
     }

@@ -8,6 +8,7 @@ import io.serviceregistry.node.testkit.Authority;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,20 @@ class RootsFileTest {
         String text = '\uFEFF' + first.getCertificatePEM() + "subject=B\u00fcro\n" + second.getCertificatePEM();
         Path file = Files.writeString(folder.resolve("ca.pem"), text.replaceAll("\\R", "\r\n"), charset);
         assertThat(RootsFile.read(file)).containsExactly(first.getCertificate(), second.getCertificate());
+    }
+
+    @Test
+    void trustedCertificatesEscapedLineBreaksAndAReversedChainAreRead() throws Exception {
+        Authority intermediate = new Authority().below();
+        X509Bundle own = intermediate.node("test", "n1");
+        String text = intermediate.root().getCertificatePEM().replace("CERTIFICATE", "TRUSTED CERTIFICATE")
+                + own.getCertificatePEM()
+                + own.getPrivateKeyPEM();
+        Path file = Files.writeString(
+                folder.resolve("own.pem"), text.replace("\r", "\\r").replace("\n", "\\n"));
+
+        assertThat(OwnCertificate.read(file, file).chain())
+                .containsExactly(own.getCertificate(), intermediate.root().getCertificate());
     }
 
     @ParameterizedTest
