@@ -34,7 +34,7 @@ public record Credentials(Optional<Path> roots, String token) {
         String token = Files.readString(file, StandardCharsets.ISO_8859_1)
                 .replaceAll("^(\\xEF\\xBB\\xBF|\\xFF\\xFE|\\xFE\\xFF)|\\x00", "")
                 .strip();
-        if (!token.matches("[!-~]+")) {
+        if (!token.matches("(?![\"'{]|\\w*TOKEN=[^=])[!-~]+")) { // not in quotes, JSON or an assignment
             throw new IOException(file + " (expected: one token, and nothing else)");
         }
         return token;

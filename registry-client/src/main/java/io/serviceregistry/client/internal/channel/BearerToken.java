@@ -44,13 +44,6 @@ public final class BearerToken {
         return new BearerToken(new TokenFile(file), true);
     }
 
-    /** The token without blanks around it, if a header can carry it: gRPC would drop another one, and log its bytes. */
-    static Optional<String> findIn(@Nullable String text) {
-        return Optional.ofNullable(text)
-                .map(String::strip)
-                .filter(token -> !token.isEmpty() && token.chars().allMatch(c -> c > ' ' && c <= '~'));
-    }
-
     /** Grows before another token than the last is sent. */
     long changes() {
         return changes.get();
@@ -64,7 +57,7 @@ public final class BearerToken {
     private void apply(CallCredentials.MetadataApplier call) {
         Optional<String> token;
         try {
-            token = findIn(source.get());
+            token = TokenText.findIn(source.get());
         } catch (RuntimeException e) {
             // Without its message, which may quote the token.
             call.fail(Status.UNAUTHENTICATED.withDescription(

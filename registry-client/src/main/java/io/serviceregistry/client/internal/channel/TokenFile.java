@@ -52,6 +52,7 @@ final class TokenFile implements Supplier<String> {
 
     private static String read(Path path) {
         AsciiFile file = new AsciiFile("token file", path, "a token, and nothing else");
-        return BearerToken.findIn(file.text()).orElseThrow(() -> file.wrong("is empty, or more than one word"));
+        return TokenText.findIn(file.text())
+                .orElseThrow(() -> file.wrong("is empty, or more than one word, or JSON without a single field token"));
     }
 }

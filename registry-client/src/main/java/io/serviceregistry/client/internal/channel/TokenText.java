@@ -1,0 +1,47 @@
+package io.serviceregistry.client.internal.channel;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the token in the text of a file or a variable. It may stand alone, in quotes, after {@code Bearer}, in an assignment such as
+ * {@code REGISTRY_TOKEN=...}, or in the JSON that {@code registryctl} prints.
+ */
+final class TokenText {
+    private static final Pattern IN_JSON = Pattern.compile("\"(?:access_)?token\"\\s*:\\s*\"([^\"\\\\]*)\"");
+    private static final Pattern ASSIGNED =
+            Pattern.compile("(?im)^[ \\t]*+(?:export |set |\\$env:)?(?:\\w+[_.])?token[ \\t]*(?:=|: )(?!=)(.*)$");
+    private static final Pattern IN_QUOTES = Pattern.compile("([\"'])(.*)\\1");
+    private static final Pattern SCHEME = Pattern.compile("(?i)^(?:Authorization: *)?Bearer +");
+
+    private TokenText() {}
+
+    /** Returns the token if there is exactly one, and a header can carry it: gRPC would drop any other, and log its bytes. */
+    static Optional<String> findIn(@Nullable String given) {
+        String text = given == null ? "" : given.strip();
+        if (isWord(text) && text.chars().noneMatch(c -> "\"'={".indexOf(c) >= 0)) {
+            return Optional.of(text); // runs for every call
+        }
+        boolean json = text.startsWith("{");
+        List<String> found = (json ? IN_JSON : ASSIGNED)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1).strip())
+                .distinct()
+                .toList();
+        if (found.size() > 1 || (json && found.isEmpty())) {
+            return Optional.empty();
+        }
+        String value = found.isEmpty() ? text : found.get(0);
+        var quoted = IN_QUOTES.matcher(value);
+        return Optional.of(SCHEME.matcher(quoted.matches() ? quoted.group(2) : value)
+                        .replaceFirst(""))
+                .filter(TokenText::isWord);
+    }
+
+    private static boolean isWord(String text) {
+        return !text.isEmpty() && text.chars().allMatch(c -> c > ' ' && c <= '~');
+    }
+}
