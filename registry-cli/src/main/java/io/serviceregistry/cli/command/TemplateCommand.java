@@ -5,14 +5,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.output.Printable;
 import io.serviceregistry.cli.template.FileTemplate;
+import io.serviceregistry.cli.template.LiveView;
 import io.serviceregistry.cli.template.QuietPeriod;
-import io.serviceregistry.cli.template.Reload;
 import io.serviceregistry.cli.template.Rendering;
+import io.serviceregistry.cli.template.ShellCommand;
 import io.serviceregistry.cli.template.WholeFiles;
 import io.serviceregistry.cli.time.Clock;
+import io.serviceregistry.cli.time.Patience;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceSnapshot;
-import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
@@ -44,8 +45,9 @@ import picocli.CommandLine.Parameters;
             "  server {{address}} weight={{weight}};",
             "  {{/service}}",
             "",
-            "The section 'service [NAMESPACE/]NAME [SELECTOR]' repeats for each healthy instance with an address; with ^ for # it stands where there is none. Within it:",
+            "The section 'service [NAMESPACE/]NAME [SELECTOR]' repeats for each healthy instance with a usable address; with ^ for # it stands where there is none. Within it:",
             "  address, host, port, scheme  of the first endpoint; address is host:port",
+            "  name, namespace              of the service",
             "  id, zone, weight, meta.KEY   as registered",
             "  weight256                    the weight, scaled down to HAProxy's 1..256",
             "  -index, #-first, #-last      the place in the list, from 1",
@@ -53,6 +55,7 @@ import picocli.CommandLine.Parameters;
             "  #tag.NAME, #meta.KEY         if the instance has it",
             "  #tags                        for each tag, which is {{.}}",
             "  #endpoint.NAME               with the address of that endpoint",
+            "The section 'services [NAMESPACE/] [SELECTOR]' repeats for each service, with name, namespace and the section #instances, which has the fields above.",
             "A text is one word of up to 255 of A-Z a-z 0-9 . _ -; any other character, and a missing text, becomes _.",
             ""
         })
@@ -69,6 +72,20 @@ final class TemplateCommand implements Callable<Integer> {
     private List<String> pairs = List.of();
 
     @Option(
+            names = "--check",
+            paramLabel = "COMMAND",
+            description =
+                    "For sh, before files are replaced, with the new files as $1, $2 and so on: 'haproxy -c -f \"$1\"'."
+                            + " If it fails, all files stay as they are, and it is repeated every 5s.")
+    private @Nullable String check;
+
+    @Option(
+            names = "--in-place",
+            description = "Overwrite the files instead of renaming new ones over them. Automatic for a file that is"
+                    + " bind-mounted on this machine.")
+    private boolean inPlace;
+
+    @Option(
             names = "--reload",
             paramLabel = "COMMAND",
             description = "For sh, at the start and after files have changed. Repeated every 5s while it fails.")
@@ -77,7 +94,7 @@ final class TemplateCommand implements Callable<Integer> {
     @Option(
             names = "--reload-timeout",
             paramLabel = "DURATION",
-            description = "After which that command is killed; default: 30s.")
+            description = "After which the command of --reload or --check is killed; default: 30s.")
     private Duration reloadTimeout = Duration.ofSeconds(30);
 
     @Option(
@@ -102,19 +119,23 @@ final class TemplateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Map<Path, FileTemplate> templates = TemplateArguments.read(pairs, namespace.value());
+        if (check != null && !check.matches("(?s).*\\$\\{?[1-9@*].*")) {
+            notice("the command of --check does not use \"$1\", so it does not see the new file");
+        }
         if (!once) {
             HangUp.survive(() -> notice("SIGHUP changes nothing: templates are read at the start"));
         }
         try (RegistryClient client = session.connectForLong()) {
-            Map<ViewQuery, ServiceView> views = new LinkedHashMap<>();
+            Map<ViewQuery, LiveView> views = new LinkedHashMap<>();
             templates
                     .values()
-                    .forEach(template ->
-                            template.queries().forEach(query -> views.computeIfAbsent(query, client::view)));
+                    .forEach(template -> template.queries()
+                            .forEach(query -> views.computeIfAbsent(
+                                    query, absent -> LiveView.open(client, query, session.clock()))));
             Rendering rendering = new Rendering(
-                    templates, query -> Objects.requireNonNull(views.get(query)).current());
+                    templates, query -> Objects.requireNonNull(views.get(query)).current(), this::notice);
             awaitRegistry(views.values());
-            views.values().forEach(this::noteIfUnknown);
+            views.forEach(this::noteIfUnknown);
             if (once) {
                 publish(rendering.findTexts().orElseThrow());
             } else {
@@ -125,9 +146,10 @@ final class TemplateCommand implements Callable<Integer> {
     }
 
     /** A refusal at the start is a mistake of the operator, and ends the command. An outage is waited out. */
-    private void awaitRegistry(Collection<ServiceView> views) {
+    private void awaitRegistry(Collection<LiveView> views) {
         try {
-            views.forEach(view -> view.awaitSynced(session.options().timeout()));
+            Patience patience = Patience.of(session.clock(), session.options().timeout(), TICK);
+            views.forEach(view -> view.awaitSynced(Collections.max(List.of(patience.remaining(), Duration.ZERO))));
         } catch (UnavailableException away) {
             if (once) {
                 throw away;
@@ -137,14 +159,15 @@ final class TemplateCommand implements Callable<Integer> {
     }
 
     /** It may be misspelt, or yet to come. */
-    private void noteIfUnknown(ServiceView view) {
+    private void noteIfUnknown(ViewQuery query, LiveView view) {
         if (view.isConnected() && view.current().all().isEmpty()) {
-            notice("no instance of " + view.query().namespace() + '/'
-                    + view.query().service() + " is registered or selected: its list is empty");
+            notice("no instance of " + query.namespace() + '/'
+                    + (query.service().isEmpty() ? "*" : query.service())
+                    + " is registered or selected: its list is empty");
         }
     }
 
-    private void follow(Rendering rendering, Collection<ServiceView> views) throws InterruptedException {
+    private void follow(Rendering rendering, Collection<LiveView> views) throws InterruptedException {
         Clock clock = session.clock();
         QuietPeriod<Map<Path, String>> period = new QuietPeriod<>(quiet);
         WatchCondition condition = new WatchCondition(clock);
@@ -164,8 +187,8 @@ final class TemplateCommand implements Callable<Integer> {
     }
 
     /** Speaks of the view that is worst off. */
-    private void report(Collection<ServiceView> views, WatchCondition condition) {
-        ServiceView worst = Collections.min(views, Comparator.comparing(ServiceView::isConnected));
+    private void report(Collection<LiveView> views, WatchCondition condition) {
+        LiveView worst = Collections.min(views, Comparator.comparing(LiveView::isConnected));
         WatchState state = worst.state();
         if (state instanceof WatchState.Rejected rejected) {
             throw rejected.cause();
@@ -177,17 +200,21 @@ final class TemplateCommand implements Callable<Integer> {
     }
 
     private void publish(Map<Path, String> texts) {
-        WholeFiles.write(texts, file -> {
+        new WholeFiles(inPlace, check == null ? null : shell("check", check)::run).write(texts, file -> {
             owesReload = true;
             session.answer(
                     event("written").put("file", file.toString()),
                     () -> session.terminal().answer(dated("wrote " + file)));
         });
         if (owesReload && reload != null) {
-            new Reload(reload, reloadTimeout, session.locale()).run();
+            shell("reload", reload).run(List.of());
             owesReload = false;
             session.answer(event("reloaded"), () -> session.terminal().answer(dated("reloaded")));
         }
+    }
+
+    private ShellCommand shell(String option, String command) {
+        return new ShellCommand(option, command, reloadTimeout, session.locale());
     }
 
     private static ObjectNode event(String name) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,7 +26,8 @@ import java.util.regex.Pattern;
 /** A template, and the services that it names. Its mistakes show when it is read, not when the first instance comes or the last one goes. */
 public final class FileTemplate {
     private static final Pattern SERVICE = Pattern.compile("service\\s+(?:([^\\s/]+)/)?([^\\s/]+)(?:\\s+(.+))?");
-    private static final Pattern SERVICE_TAG = Pattern.compile("\\{\\{([#^/])\\s*(service(?:\\s[^}]*)?)}}");
+    private static final Pattern SERVICES = Pattern.compile("services(?:\\s+([^\\s/]+)/)?(?:\\s+(.+))?");
+    private static final Pattern SERVICE_TAG = Pattern.compile("\\{\\{([#^/])\\s*(services?(?:\\s[^}]*)?)}}");
     private static final Set<String> OF_THE_LIBRARY = Set.of(".", "this", "-first", "-last", "-index");
 
     private static final Mustache.Compiler COMPILER = Mustache.compiler()
@@ -62,27 +64,42 @@ public final class FileTemplate {
         }
         template.visit(new Tags(namespace));
         if (sections.isEmpty()) {
-            throw wrong("no service is named (expected: a section such as {{#service payments}})");
+            throw wrong("no service is named (expected: a section such as {{#service payments}} or {{#services}})");
         }
-        var unused = render(query -> List.of());
+        InstanceSpec sample = InstanceSpec.of("sample", "1", "http://127.0.0.1:1");
+        List.of(
+                        Selection.ofHealthy(List.of()),
+                        Selection.ofHealthy(List.of(sample)),
+                        new Selection(List.of(sample.key()), List.of()))
+                .forEach(trial -> render(query -> trial, warning -> {}));
     }
 
-    /** The views that it needs. */
+    /** Returns the views that it needs; an empty service means all services of the namespace. */
     public List<ViewQuery> queries() {
         return List.copyOf(sections.values());
     }
 
-    String render(Function<ViewQuery, List<InstanceSpec>> healthy) {
+    String render(Function<ViewQuery, Selection> selections, Consumer<String> warnings) {
         Map<String, Object> services = new HashMap<>();
-        sections.forEach((section, query) -> services.put(section, InstanceValues.of(healthy.apply(query), names)));
+        sections.forEach((section, query) -> {
+            Selection selection = selections.apply(query);
+            services.put(
+                    section,
+                    query.service().isEmpty()
+                            ? ServiceValues.of(selection.registered(), selection.healthy(), names, warnings)
+                            : InstanceValues.of(selection.healthy(), names, warnings));
+        });
         try {
             return template.execute(services);
         } catch (MustacheException.Context e) {
-            throw wrong("line " + e.lineNo + ": '" + e.key + "' (expected: within a section {{#service NAME}})");
+            throw wrong("line " + e.lineNo + ": '" + e.key + "' (expected: within a section "
+                    + (e.key.equals(ServiceValues.INSTANCES)
+                            ? "{{#services}})"
+                            : "{{#service NAME}} or {{#instances}})"));
         }
     }
 
-    /** Mustache wants name and selector again at the end of a section; here the word service will do. */
+    /** Mustache wants name and selector again at the end of a section; here the word service or services will do. */
     private static String withFullEnds(String text) {
         Deque<String> open = new ArrayDeque<>();
         return SERVICE_TAG.matcher(text).replaceAll(tag -> {
@@ -91,7 +108,7 @@ public final class FileTemplate {
                 return "$0";
             }
             String begun = open.poll();
-            return begun != null && tag.group(2).strip().equals("service")
+            return begun != null && tag.group(2).strip().equals(begun.split("\\s", 2)[0])
                     ? Matcher.quoteReplacement("{{/" + begun + "}}")
                     : "$0";
         });
@@ -113,7 +130,7 @@ public final class FileTemplate {
 
         @Override
         public void visitVariable(String name) {
-            if (name.equals("tags") || name.startsWith("endpoint.")) {
+            if (name.equals("tags") || name.equals(ServiceValues.INSTANCES) || name.startsWith("endpoint.")) {
                 throw wrong(
                         "'" + name
                                 + "' is no text (expected: a section, such as {{#tags}}{{.}}{{/tags}} or {{#endpoint.admin}}{{port}}{{/endpoint.admin}})");
@@ -124,13 +141,20 @@ public final class FileTemplate {
         @Override
         public boolean visitSection(String name) {
             Matcher service = SERVICE.matcher(name);
-            if (service.matches()) {
+            Matcher all = SERVICES.matcher(name);
+            if (all.matches()) {
+                sections.put(
+                        name,
+                        ViewQuery.of("")
+                                .inNamespace(Objects.requireNonNullElse(all.group(1), namespace))
+                                .withSelector(Objects.requireNonNullElse(all.group(2), "")));
+            } else if (service.matches()) {
                 sections.put(
                         name,
                         ViewQuery.of(service.group(2))
                                 .inNamespace(Objects.requireNonNullElse(service.group(1), namespace))
                                 .withSelector(Objects.requireNonNullElse(service.group(3), "")));
-            } else {
+            } else if (!name.equals(ServiceValues.INSTANCES)) {
                 note(name);
             }
             return true;
@@ -160,8 +184,8 @@ public final class FileTemplate {
             if (InstanceValues.has(name)) {
                 names.add(name);
             } else if (!OF_THE_LIBRARY.contains(name)) {
-                throw wrong("'" + name + "' (expected: a section 'service NAME', and within it " + InstanceValues.NAMES
-                        + ')');
+                throw wrong("'" + name + "' (expected: a section 'service NAME' or 'services', and within it "
+                        + InstanceValues.NAMES + ')');
             }
         }
     }

@@ -5,10 +5,12 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.grpc.EndpointUri;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InstanceValues {
     static final String NAMES =
-            "id, address, host, port, scheme, ip, weight, weight256, zone, tags, tag.NAME, meta.KEY, endpoint.NAME";
+            "name, namespace, id, address, host, port, scheme, ip, weight, weight256, zone, tags, tag.NAME, meta.KEY, endpoint.NAME";
 
     /** In the place of a character that is not plain, and of a text that is empty: a missing word would shift those after it. */
     static final String BLANK = "_";
@@ -29,11 +31,6 @@ final class InstanceValues {
     private static final int MAX_HAPROXY_WEIGHT = 256;
     private static final Pattern NAME = Pattern.compile(NAMES.replace(", ", "|").replaceAll("\\.[A-Z]+", "[.].+"));
     private static final Pattern NOT_PLAIN = Pattern.compile("[^A-Za-z0-9._-]");
-    private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
-    private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
-
-    /** The registry has checked the groups. A scope is left out: it names an interface of another machine. */
-    private static final Pattern IPV6 = Pattern.compile("[0-9a-f:]*:([0-9a-f]*|" + IPV4 + ')');
 
     private InstanceValues() {}
 
@@ -41,27 +38,41 @@ final class InstanceValues {
         return NAME.matcher(name).matches();
     }
 
-    /** Of those that have an address; {@code names} are those that the template uses. */
-    static List<Map<String, @Nullable Object>> of(List<InstanceSpec> instances, Set<String> names) {
-        int heaviest = instances.stream().mapToInt(InstanceSpec::weight).reduce(MAX_HAPROXY_WEIGHT, Math::max);
+    /**
+     * Returns the values of the instances that have a usable address.
+     *
+     * @param names the names that the template uses
+     * @param warnings receives a line for each address that is left out
+     */
+    static List<Map<String, @Nullable Object>> of(
+            List<InstanceSpec> instances, Set<String> names, Consumer<String> warnings) {
+        Map<InstanceSpec, Map<String, Object>> addresses = new LinkedHashMap<>();
+        instances.forEach(spec -> address(spec, warnings).ifPresent(address -> addresses.put(spec, address)));
+        int heaviest =
+                addresses.keySet().stream().mapToInt(InstanceSpec::weight).reduce(MAX_HAPROXY_WEIGHT, Math::max);
         List<Map<String, @Nullable Object>> all = new ArrayList<>();
-        for (InstanceSpec spec : instances) {
-            spec.endpoints().stream()
-                    .findFirst()
-                    .flatMap(InstanceValues::endpoint)
-                    .ifPresent(first -> {
-                        Map<String, @Nullable Object> values = new HashMap<>();
-                        names.forEach(name -> values.put(name, value(spec, name, heaviest)));
-                        first.forEach(values::put);
-                        all.add(values);
-                    });
-        }
+        addresses.forEach((spec, address) -> {
+            Map<String, @Nullable Object> values = new HashMap<>();
+            names.forEach(name -> values.put(name, value(spec, name, heaviest, warnings)));
+            address.forEach(values::put);
+            all.add(values);
+        });
         return all;
     }
 
-    private static @Nullable Object value(InstanceSpec spec, String name, int heaviest) {
+    /** Eureka clients register an endpoint named ip beside their host name; it replaces an unusable first endpoint. */
+    private static Optional<Map<String, Object>> address(InstanceSpec spec, Consumer<String> warnings) {
+        return spec.endpoints().stream()
+                .findFirst()
+                .flatMap(first -> endpoint(spec, first, warnings))
+                .or(() -> namedEndpoint(spec, "ip", warnings));
+    }
+
+    private static @Nullable Object value(InstanceSpec spec, String name, int heaviest, Consumer<String> warnings) {
         String[] parts = name.split("\\.", 2);
         return switch (parts[0]) {
+            case "name" -> word(spec.key().service());
+            case "namespace" -> word(spec.key().namespace());
             case "id" -> word(spec.key().instanceId());
             case "zone" -> wordIfAny(spec.zone());
             case "weight" -> spec.weight();
@@ -70,37 +81,44 @@ final class InstanceValues {
                 spec.tags().stream().sorted().map(InstanceValues::word).toList();
             case "tag" -> spec.tags().contains(parts[1]);
             case "meta" -> wordIfAny(spec.metadata().getOrDefault(parts[1], ""));
-            case "endpoint" ->
-                spec.endpoints().stream()
-                        .filter(endpoint -> endpoint.name().equals(parts[1]))
-                        .findFirst()
-                        .flatMap(InstanceValues::endpoint)
-                        .orElse(null);
+            case "endpoint" -> namedEndpoint(spec, parts[1], warnings).orElse(null);
             default -> null;
         };
     }
 
-    private static Optional<Map<String, Object>> endpoint(Endpoint endpoint) {
-        return EndpointUri.read(endpoint.uri())
-                .filter(uri ->
-                        IPV6.matcher(uri.host()).matches() || word(uri.host()).equals(uri.host()))
-                .map(uri -> {
-                    boolean six = uri.host().contains(":");
-                    return Map.of(
-                            "address", (six ? '[' + uri.host() + ']' : uri.host()) + ':' + uri.port(),
-                            "host", uri.host(),
-                            "port", uri.port(),
-                            "scheme", word(uri.scheme()),
-                            "ip", six || IPV4.matcher(uri.host()).matches());
-                });
+    private static Optional<Map<String, Object>> namedEndpoint(
+            InstanceSpec spec, String name, Consumer<String> warnings) {
+        return spec.endpoints().stream()
+                .filter(endpoint -> endpoint.name().equals(name))
+                .findFirst()
+                .flatMap(endpoint -> endpoint(spec, endpoint, warnings));
+    }
+
+    private static Optional<Map<String, Object>> endpoint(
+            InstanceSpec spec, Endpoint endpoint, Consumer<String> warnings) {
+        Optional<EndpointUri> parsed = EndpointUri.read(endpoint.uri());
+        Optional<Map<String, Object>> values = parsed.flatMap(uri -> Host.parse(uri.host())
+                .map(host -> Map.of(
+                        "address", host.withPort(uri.port()),
+                        "host", host.text(),
+                        "port", uri.port(),
+                        "scheme", word(uri.scheme()),
+                        "ip", host.isIp())));
+        if (values.isEmpty()) {
+            // Only the host: the URI may hold a password.
+            warnings.accept("left out an endpoint of " + spec.key()
+                    + parsed.map(uri -> ": host '" + uri.host() + "'").orElse("")
+                    + " (expected: a valid host name or a unicast IP address, and a port)");
+        }
+        return values;
     }
 
     private static @Nullable String wordIfAny(String text) {
         return text.isEmpty() ? null : word(text);
     }
 
-    private static String word(String text) {
-        return text.equals("..")
+    static String word(String text) {
+        return text.isEmpty() || text.equals("..")
                 ? BLANK
                 : NOT_PLAIN
                         .matcher(text.substring(0, Math.min(text.length(), MAX_WORD)))

@@ -1,27 +1,33 @@
 package io.serviceregistry.cli.template;
 
-import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ViewQuery;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The texts of all files, as the views have them now. For one thread. */
 public final class Rendering {
     private final Map<Path, FileTemplate> templates;
     private final Function<ViewQuery, ServiceSnapshot> views;
+    private final Consumer<String> warnings;
+    private Set<String> warned = Set.of();
     private Map<ViewQuery, ServiceSnapshot> rendered = Map.of();
     private Map<Path, String> texts = Map.of();
 
-    /** {@code templates} are by the files that they make. */
-    public Rendering(Map<Path, FileTemplate> templates, Function<ViewQuery, ServiceSnapshot> views) {
+    /** {@code templates} are by the files that they make. Each warning is reported once while its cause lasts. */
+    public Rendering(
+            Map<Path, FileTemplate> templates, Function<ViewQuery, ServiceSnapshot> views, Consumer<String> warnings) {
         this.templates = templates;
         this.views = views;
+        this.warnings = warnings;
     }
 
     /** Empty until the registry has told of every service. From then on a view keeps what it knows through any outage. */
@@ -35,11 +41,12 @@ public final class Rendering {
         }
         if (!known.equals(rendered)) { // a snapshot is the same object until something changes
             Map<Path, String> made = new LinkedHashMap<>();
+            Set<String> current = new LinkedHashSet<>();
             templates.forEach((file, template) -> made.put(
                     file,
-                    template.render(query -> Objects.requireNonNull(known.get(query)).healthy().stream()
-                            .map(Instance::spec)
-                            .toList())));
+                    template.render(query -> Selection.of(Objects.requireNonNull(known.get(query))), current::add)));
+            current.stream().filter(warning -> !warned.contains(warning)).forEach(warnings);
+            warned = current;
             texts = made;
             rendered = known;
         }

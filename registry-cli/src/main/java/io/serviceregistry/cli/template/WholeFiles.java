@@ -3,38 +3,71 @@ package io.serviceregistry.cli.template;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.ExitCode;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Replaces files so that a reader finds the old text or the new one. None is replaced before all are on the disk. */
+/**
+ * Replaces files so that a reader finds the old text or the new one. None is replaced before all are on the disk and have passed the check.
+ * A {@linkplain BindMounts bind-mounted} file must keep its inode, so it is overwritten in place, which is not atomic.
+ */
 public final class WholeFiles {
-    private WholeFiles() {}
+    private final Predicate<Path> keepsInode;
+    private final @Nullable Consumer<List<Path>> check;
+
+    private record Change(
+            Path file,
+            byte[] bytes,
+            boolean inPlace,
+            @Nullable Path candidate) {}
+
+    /**
+     * Creates a writer.
+     *
+     * @param inPlace whether to overwrite every existing file in place, for mounts that cannot be detected
+     * @param check receives a file with the new text for each file, in order, and throws to reject them
+     */
+    public WholeFiles(boolean inPlace, @Nullable Consumer<List<Path>> check) {
+        this.keepsInode = inPlace ? file -> true : new BindMounts(Path.of("/proc"))::contains;
+        this.check = check;
+    }
 
     /** Leaves alone those that have their text already, and tells of each other one. A link stays a link. */
-    public static void write(Map<Path, String> texts, Consumer<Path> replaced) {
+    public void write(Map<Path, String> texts, Consumer<Path> replaced) {
+        List<Change> changes = new ArrayList<>();
         try {
-            Map<Path, Path> staged = new LinkedHashMap<>();
             try {
+                List<Path> candidates = new ArrayList<>();
                 for (Map.Entry<Path, String> text : texts.entrySet()) {
-                    stage(text.getKey(), text.getValue().getBytes(StandardCharsets.UTF_8), staged);
+                    candidates.add(stage(text.getKey(), text.getValue().getBytes(StandardCharsets.UTF_8), changes));
                 }
-                for (Map.Entry<Path, Path> file : staged.entrySet()) {
-                    Files.move(file.getKey(), file.getValue(), StandardCopyOption.ATOMIC_MOVE);
-                    replaced.accept(file.getValue());
+                if (check != null && !changes.isEmpty()) {
+                    check.accept(candidates);
+                }
+                for (Change change : changes) {
+                    apply(change);
+                    replaced.accept(change.file());
                 }
             } finally {
-                for (Path unfinished : staged.keySet()) {
-                    Files.deleteIfExists(unfinished);
+                for (Change change : changes) {
+                    if (change.candidate() != null) {
+                        Files.deleteIfExists(change.candidate());
+                    }
                 }
             }
         } catch (IOException e) {
@@ -45,15 +78,25 @@ public final class WholeFiles {
         }
     }
 
-    private static void stage(Path named, byte[] bytes, Map<Path, Path> staged) throws IOException {
+    /** Adds the change, if there is one, and returns the file for the check. */
+    private Path stage(Path named, byte[] bytes, List<Change> changes) throws IOException {
         boolean exists = Files.exists(named);
         Path file = exists ? named.toRealPath() : named;
         if (exists && Files.size(file) == bytes.length && Arrays.equals(Files.readAllBytes(file), bytes)) {
-            return;
+            return file;
+        }
+        if (exists && keepsInode.test(file)) {
+            if (!Files.isWritable(file)) {
+                throw new AccessDeniedException(file.toString());
+            }
+            // Not next to the file: in a container, its folder is often read-only.
+            Path candidate = check == null ? null : Files.createTempFile("registryctl-", ".unfinished");
+            changes.add(new Change(file, bytes, true, candidate));
+            return candidate == null ? file : Files.write(candidate, bytes);
         }
         // Hidden, or "include conf.d/*" would find it.
         Path unfinished = file.resolveSibling("." + UUID.randomUUID() + ".unfinished");
-        staged.put(unfinished, file);
+        changes.add(new Change(file, bytes, false, unfinished));
         if (exists) {
             Files.copy(file, unfinished, StandardCopyOption.COPY_ATTRIBUTES); // for its owner, where that is allowed
             Files.setPosixFilePermissions(unfinished, Set.of(PosixFilePermission.OWNER_WRITE));
@@ -67,5 +110,30 @@ public final class WholeFiles {
         if (exists) {
             Files.setPosixFilePermissions(unfinished, Files.getPosixFilePermissions(file));
         }
+        return unfinished;
+    }
+
+    private static void apply(Change change) throws IOException {
+        if (!change.inPlace()) {
+            Files.move(Objects.requireNonNull(change.candidate()), change.file(), StandardCopyOption.ATOMIC_MOVE);
+            return;
+        }
+        byte[] old = Files.readAllBytes(change.file());
+        try (RandomAccessFile file = new RandomAccessFile(change.file().toFile(), "rw")) {
+            try {
+                overwrite(file, change.bytes());
+            } catch (IOException e) {
+                overwrite(file, old); // on a full disk, the old text still has its blocks
+                throw e;
+            }
+        }
+    }
+
+    /** Truncates last, so that a reader never finds an empty file. */
+    private static void overwrite(RandomAccessFile file, byte[] bytes) throws IOException {
+        file.seek(0);
+        file.write(bytes);
+        file.setLength(bytes.length);
+        file.getFD().sync();
     }
 }

@@ -44,6 +44,7 @@ class TemplateClusterTest {
             assertThat(early.printed().err()).contains("no instance of default/pay");
             register(client, "p1");
             assertOnceMakesUpForAReloadThatHung(registry.address());
+            assertAllServicesAreWrittenOnlyIfTheCheckPasses(client, registry.address());
 
             try (RunningCommand template = template(
                     registry.address(),
@@ -65,6 +66,26 @@ class TemplateClusterTest {
             }
         }
         assertThat(folder.resolve("out")).hasContent("p1\np2");
+    }
+
+    private void assertAllServicesAreWrittenOnlyIfTheCheckPasses(RegistryClient client, String address)
+            throws IOException {
+        var unused = client.register(InstanceSpec.of("odd", "o1", "http://a..b").withLease(LeasePolicy.withoutTtl()));
+        Files.writeString(
+                folder.resolve("in"), "{{#services}}{{name}}={{#instances}}{{address}}{{/instances}};{{/services}}");
+
+        RunningCommand rejected =
+                template(address, "all", "--once", "--timeout=1m", "--check=grep -q absent \"$1\"", "--reload=true");
+        assertThat(rejected.awaitEnd()).isEqualTo(1);
+        assertThat(rejected.printed().err()).contains("default/odd/o1: host 'a..b'", "--check ended with 1");
+        assertThat(rejected.printed().out()).isEmpty();
+        assertThat(folder.resolve("all")).doesNotExist();
+
+        assertThat(template(address, "all", "--once", "--timeout=1m", "--check=grep -q pay \"$1\"")
+                        .awaitEnd())
+                .isZero();
+        assertThat(folder.resolve("all")).hasContent("odd=;pay=p1:80;");
+        Files.writeString(folder.resolve("in"), IDS, StandardCharsets.UTF_16);
     }
 
     private void assertOnceMakesUpForAReloadThatHung(String address) {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.client.EmptyReason;
+import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ViewQuery;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FileTemplateTest {
     private static final InstanceSpec P1 = InstanceSpec.of("pay", "p1", "http://10.0.0.1");
 
+    private final List<String> warnings = new ArrayList<>();
+
     @Test
     void sectionNamesNamespaceServiceAndSelector() {
         FileTemplate template = new FileTemplate(
@@ -32,7 +36,7 @@ class FileTemplateTest {
                 .containsExactly(
                         ViewQuery.of("eu.pay").inNamespace("shop"),
                         ViewQuery.of("b").inNamespace("a").withSelector("zone in (x,y)"));
-        assertThat(template.render(query -> List.of())).isEqualTo("none");
+        assertThat(render(template)).isEqualTo("none");
     }
 
     @ParameterizedTest
@@ -40,11 +44,70 @@ class FileTemplateTest {
         "http://10.0.0.1, 10.0.0.1:80 true",
         "https://[FD00::1], [fd00::1]:443 true",
         "grpc://user:secret@My_Host:9/a;b, my_host:9 false",
-        "http://999.0.0.1, 999.0.0.1:80 false",
-        "http://[fe80::1%eth0], ''"
+        "http://[fd00:1:2:3:4:5:6::], [fd00:1:2:3:4:5:6:0]:80 true",
+        "http://[::1:2:3:4:5:6:7], [0:1:2:3:4:5:6:7]:80 true",
+        "http://[fd00:0:0:0:0:0:0:01], [fd00::1]:80 true",
+        "http://[::ffff:10.0.0.1], 10.0.0.1:80 true",
+        "http://[64:ff9b::10.0.0.1], [64:ff9b::a00:1]:80 true",
+        "http://3com.example., 3com.example.:80 false"
     })
     void addressIsHostAndPortAlone(String uri, String expected) {
         assertThat(each("{{address}} {{ip}}", InstanceSpec.of("pay", "p", uri))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a..b",
+                ".",
+                ".a",
+                "-a",
+                "a~b",
+                "999.0.0.1",
+                "010.0.0.1",
+                "127.1",
+                "0x7f000001",
+                "0.0.0.0",
+                "[::]",
+                "224.0.0.1",
+                "255.255.255.255",
+                "[fe80::1%eth0]",
+                "[1::2::3]",
+                "a123456789b123456789c123456789d123456789e123456789f123456789g123.example"
+            })
+    void unusableHostIsLeftOutWithAWarning(String host) {
+        InstanceSpec odd =
+                InstanceSpec.of("pay", "odd", "http://user:secret@" + host).withWeight(1_000_000);
+
+        assertThat(each("{{address}} {{weight256}}", odd, P1)).isEqualTo("10.0.0.1:80 100");
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains("default/pay/odd")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void endpointNamedIpReplacesAnUnusableHost() {
+        assertThat(each(
+                        "{{address}}",
+                        InstanceSpec.of("pay", "p", "http://123456789012").withEndpoint("ip", "http://10.0.0.2")))
+                .isEqualTo("10.0.0.2:80");
+    }
+
+    @Test
+    void servicesSectionListsEveryServiceWithItsHealthyInstances() {
+        FileTemplate template = new FileTemplate(
+                "t",
+                "{{#services shop/ zone=a}}{{name}}:{{#instances}}{{name}}/{{id}}{{/instances}}{{^instances}}none{{/instances}} {{/services}}",
+                "");
+        Selection selection =
+                new Selection(List.of(P1.key(), InstanceKey.of("down", "1"), InstanceKey.of("Pay", "1")), List.of(P1));
+
+        assertThat(template.queries())
+                .containsExactly(ViewQuery.of("").inNamespace("shop").withSelector("zone=a"));
+        assertThat(template.render(query -> selection, warnings::add)).isEqualTo("down:none pay:pay/p1 ");
+        assertThat(warnings).singleElement().asString().contains("default/Pay");
     }
 
     @ParameterizedTest
@@ -97,6 +160,8 @@ class FileTemplateTest {
         "{{#service a}}{{tags}}{{/service a}}, is no text",
         "{{^service a}}{{host}}{{/service a}}, line 1",
         "{{#service a}}, close tag",
+        "{{#services}}{{host}}{{/services}}, {{#instances}}",
+        "{{#service a}}{{#instances}}x{{/instances}}{{/service}}, {{#services}}",
         "{{>other}}, one piece",
         "{{}}, t:",
         "'', no service"
@@ -114,7 +179,8 @@ class FileTemplateTest {
                 Map.of(
                         Path.of("f"),
                         new FileTemplate("t", "{{^service a}}a{{/service a}}{{^service b}}b{{/service b}}", "")),
-                query -> known.getOrDefault(query.service(), ServiceSnapshot.NONE));
+                query -> known.getOrDefault(query.service(), ServiceSnapshot.NONE),
+                warnings::add);
         for (String service : List.of("a", "b")) {
             assertThat(rendering.findTexts()).isEmpty();
             known.put(service, ServiceSnapshot.registry(1, List.of(), EmptyReason.NO_SUCH_SERVICE));
@@ -123,8 +189,11 @@ class FileTemplateTest {
         assertThat(rendering.findTexts()).contains(Map.of(Path.of("f"), "ab"));
     }
 
-    private static String each(String body, InstanceSpec... instances) {
-        return new FileTemplate("t", "{{#service pay}}" + body + "{{/service pay}}", "")
-                .render(query -> List.of(instances));
+    private String each(String body, InstanceSpec... instances) {
+        return render(new FileTemplate("t", "{{#service pay}}" + body + "{{/service pay}}", ""), instances);
+    }
+
+    private String render(FileTemplate template, InstanceSpec... instances) {
+        return template.render(query -> Selection.ofHealthy(List.of(instances)), warnings::add);
     }
 }

@@ -14,12 +14,13 @@ class TemplateFuzzTest {
     void templates() {
         String good =
                 "{{! ü }}{{#service shop/web zone=a}}{{host}}:{{port}}{{#tags}}{{.}}{{/tags}}{{^-last}},{{/-last}}\n"
-                        + "{{/service}}{{^service web}}none{{/service}}{{=< >=}}<#service b><id></service b>";
+                        + "{{/service}}{{^service web}}none{{/service}}{{#services a/}}{{name}}{{#instances}}{{id}}{{/instances}}{{/services}}{{=< >=}}<#service b><id></service b>";
 
         Fuzz.text(
                 getClass(),
                 good,
                 CliException.class,
-                text -> new FileTemplate("t", text, "default").render(query -> ONE));
+                text -> new FileTemplate("t", text, "default")
+                        .render(query -> Selection.ofHealthy(ONE), warning -> {}));
     }
 }

@@ -3,21 +3,26 @@ package io.serviceregistry.cli.template;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.ExitCode;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The operator's command that makes a program read its files again. Nothing from the registry gets into it.
+ * A command of the operator that checks or reloads the files. Nothing from the registry gets into it.
  *
+ * @param option the name of its option, without dashes
  * @param locale the user's LC_ALL, which the script of this program may have replaced
  */
-public record Reload(String command, Duration timeout, Optional<String> locale) {
-    /** Runs it to its end, with all that it prints on standard error; throws a {@link CliException} unless it ends well. */
-    public void run() {
-        ProcessBuilder shell = new ProcessBuilder("sh", "-c", "exec </dev/null >&2; " + command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT);
+public record ShellCommand(String option, String command, Duration timeout, Optional<String> locale) {
+    /** Runs it with the files as $1, $2 and so on, and its output on standard error; throws a {@link CliException} unless it exits with 0. */
+    public void run(List<Path> files) {
+        List<String> words = new ArrayList<>(List.of("sh", "-c", "exec </dev/null >&2; " + command, "sh"));
+        files.forEach(file -> words.add(file.toString()));
+        ProcessBuilder shell = new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT);
         shell.environment().remove("LC_ALL");
         locale.ifPresent(own -> shell.environment().put("LC_ALL", own));
         Process process;
@@ -41,7 +46,8 @@ public record Reload(String command, Duration timeout, Optional<String> locale) 
         }
     }
 
-    private static CliException failed(String how) {
-        return new CliException(ExitCode.FAILED, "RELOAD_FAILED", "the command of --reload " + how);
+    private CliException failed(String how) {
+        return new CliException(
+                ExitCode.FAILED, option.toUpperCase(Locale.ROOT) + "_FAILED", "the command of --" + option + ' ' + how);
     }
 }

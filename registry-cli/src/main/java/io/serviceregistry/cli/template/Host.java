@@ -1,0 +1,63 @@
+package io.serviceregistry.cli.template;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The host of an endpoint in a form that proxies parse. The registry accepts more hosts than nginx and HAProxy do, and both reject a whole
+ * file for one host that they cannot parse.
+ *
+ * @param text a host name, an IPv4 address, or an IPv6 address in the form of RFC 5952 without brackets
+ */
+record Host(String text, boolean isIp) {
+    private static final int MAX_NAME = 253;
+    private static final Pattern LABEL = Pattern.compile("[a-z0-9_][a-z0-9_-]{0,62}");
+    /** The C library reads 127.1, 010.0.0.1 and 0x7f000001 as addresses, and other resolvers read them differently. */
+    private static final Pattern NUMBER = Pattern.compile("[0-9]+|0x[0-9a-f]*");
+
+    private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
+    private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
+    /** Without a scope, which names an interface of another machine. */
+    private static final Pattern IPV6 = Pattern.compile("[0-9a-f:]*:([0-9a-f]*|" + IPV4 + ')');
+
+    /** Normalises a host in lower case; returns empty if a proxy cannot connect to it. Looks up no name. */
+    static Optional<Host> parse(String host) {
+        if (IPV4.matcher(host).matches() || IPV6.matcher(host).matches()) {
+            return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(withoutDottedSuffix(host)))
+                    .filter(Host::isUnicast)
+                    .map(address -> new Host(NetUtil.toAddressString(address), true));
+        }
+        String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+        List<String> labels = List.of(name.split("\\.", -1));
+        boolean valid = name.length() <= MAX_NAME
+                && labels.stream().allMatch(LABEL.asMatchPredicate())
+                && !NUMBER.matcher(labels.get(labels.size() - 1)).matches();
+        return valid ? Optional.of(new Host(host, false)) : Optional.empty();
+    }
+
+    String withPort(int port) {
+        return (text.contains(":") ? '[' + text + ']' : text) + ':' + port;
+    }
+
+    /** Netty accepts an IPv4 suffix only after ::ffff:, but NAT64 addresses have one too. */
+    private static String withoutDottedSuffix(String address) {
+        int start = address.lastIndexOf(':') + 1;
+        if (start == 0 || !address.contains(".")) {
+            return address;
+        }
+        byte[] suffix = NetUtil.createByteArrayFromIpAddressString(address.substring(start));
+        HexFormat hex = HexFormat.of();
+        return address.substring(0, start) + hex.formatHex(suffix, 0, 2) + ':' + hex.formatHex(suffix, 2, 4);
+    }
+
+    /** For 0.0.0.0, HAProxy would forward each request to the address that received it: to itself. */
+    private static boolean isUnicast(InetAddress address) {
+        return !address.isAnyLocalAddress()
+                && !address.isMulticastAddress()
+                && !address.getHostAddress().equals("255.255.255.255");
+    }
+}

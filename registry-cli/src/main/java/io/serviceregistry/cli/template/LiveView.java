@@ -1,0 +1,62 @@
+package io.serviceregistry.cli.template;
+
+import io.serviceregistry.cli.time.Clock;
+import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.InstanceWatch;
+import io.serviceregistry.client.ReadOptions;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.client.WatchState;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Follows the instances that a section of a template selects. It ends with its client. For one thread. */
+public final class LiveView {
+    private final Supplier<ServiceSnapshot> current;
+    private final Supplier<WatchState> state;
+    private final Consumer<Duration> awaitSynced;
+
+    private LiveView(Supplier<ServiceSnapshot> current, Supplier<WatchState> state, Consumer<Duration> awaitSynced) {
+        this.current = current;
+        this.state = state;
+        this.awaitSynced = awaitSynced;
+    }
+
+    /** Follows one service, or all services of the namespace if the query names none. */
+    public static LiveView open(RegistryClient client, ViewQuery query, Clock clock) {
+        if (!query.service().isEmpty()) {
+            ServiceView view = client.view(query);
+            return new LiveView(view::current, view::state, view::awaitSynced);
+        }
+        InstanceWatch watch = client.watch(new WatchQuery(
+                query.namespace(), List.of(), InstanceFilter.ALL, query.selector(), ReadOptions.linearizable()));
+        NamespaceSnapshots snapshots = new NamespaceSnapshots();
+        return new LiveView(
+                () -> snapshots.of(watch.current(), clock.monotonicNanos()), watch::state, watch::awaitSynced);
+    }
+
+    /** Returns the same object until something changes. */
+    public ServiceSnapshot current() {
+        return current.get();
+    }
+
+    /** Returns the state of its watch. */
+    public WatchState state() {
+        return state.get();
+    }
+
+    /** Returns whether a node reports every change. */
+    public boolean isConnected() {
+        return state() instanceof WatchState.Following;
+    }
+
+    /** Waits for the first snapshot; throws as {@link ServiceView#awaitSynced} does. */
+    public void awaitSynced(Duration timeout) {
+        awaitSynced.accept(timeout);
+    }
+}

@@ -1,0 +1,58 @@
+package io.serviceregistry.cli.template;
+
+import io.serviceregistry.client.EmptyReason;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.client.WatchedInstances;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Turns the states of a namespace watch into snapshots. If the revision goes back, the registry has lost its data or was restored. Missing
+ * instances are then retained for their TTL, in which they register again, so that a proxy does not lose all its servers.
+ */
+final class NamespaceSnapshots {
+    /** An instance without a TTL does not notice the loss: an operator has to register it again. */
+    private static final Duration RETENTION_WITHOUT_TTL = Duration.ofHours(1);
+
+    private final Map<InstanceKey, Retained> retained = new HashMap<>();
+    private WatchedInstances last = WatchedInstances.NONE;
+    private ServiceSnapshot snapshot = ServiceSnapshot.NONE;
+
+    private record Retained(Instance instance, long untilNanos) {}
+
+    /** Returns the same object until something changes. */
+    @SuppressWarnings("ReferenceEquality") // NONE equals the state of an empty registry
+    ServiceSnapshot of(WatchedInstances current, long nowNanos) {
+        if (current == WatchedInstances.NONE) {
+            return snapshot;
+        }
+        if (current.revision() < last.revision()) {
+            for (Instance instance : last.all()) {
+                Duration ttl =
+                        Objects.requireNonNullElse(instance.spec().lease().ttl(), RETENTION_WITHOUT_TTL);
+                retained.put(instance.key(), new Retained(instance, nowNanos + ttl.toNanos()));
+            }
+        }
+        boolean dropped = retained.values()
+                .removeIf(each -> nowNanos - each.untilNanos() >= 0
+                        || current.instances().containsKey(each.instance().key()));
+        if (dropped || current != last) {
+            last = current;
+            snapshot = ServiceSnapshot.registry(
+                    current.revision(),
+                    Stream.concat(
+                                    current.all().stream(),
+                                    retained.values().stream().map(Retained::instance))
+                            .sorted(Comparator.comparing(Instance::key))
+                            .toList(),
+                    EmptyReason.NO_SUCH_SERVICE);
+        }
+        return snapshot;
+    }
+}

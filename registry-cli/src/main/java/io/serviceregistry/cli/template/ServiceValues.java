@@ -1,0 +1,55 @@
+package io.serviceregistry.cli.template;
+
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** The values of the section {@code services}: one entry for each service that has an instance in any status, sorted by name. */
+final class ServiceValues {
+    static final String INSTANCES = "instances";
+
+    private ServiceValues() {}
+
+    /**
+     * Of services whose names are the same word apart from letter case, only one is returned: nginx would reject the file for a duplicate
+     * upstream. The name that needs the least change wins, so that registering Orders cannot displace orders.
+     */
+    static List<Map<String, Object>> of(
+            List<InstanceKey> registered, List<InstanceSpec> healthy, Set<String> names, Consumer<String> warnings) {
+        Map<String, InstanceKey> byWord = new TreeMap<>();
+        List<InstanceKey> preferredFirst = registered.stream()
+                .sorted(Comparator.comparing((InstanceKey key) -> !key.service().equals(folded(key)))
+                        .thenComparing(key -> !key.service().equals(InstanceValues.word(key.service())))
+                        .thenComparing(InstanceKey::service))
+                .toList();
+        for (InstanceKey key : preferredFirst) {
+            InstanceKey first = byWord.putIfAbsent(folded(key), key);
+            if (first != null && !first.service().equals(key.service())) {
+                warnings.accept("left out the service " + key.namespace() + '/' + key.service()
+                        + ": a proxy cannot tell its name from " + first.service());
+            }
+        }
+        Map<String, List<InstanceSpec>> byService = healthy.stream()
+                .collect(Collectors.groupingBy(spec -> spec.key().service()));
+        return byWord.values().stream()
+                .map(key -> Map.<String, Object>of(
+                        "name",
+                        InstanceValues.word(key.service()),
+                        "namespace",
+                        InstanceValues.word(key.namespace()),
+                        INSTANCES,
+                        InstanceValues.of(byService.getOrDefault(key.service(), List.of()), names, warnings)))
+                .toList();
+    }
+
+    private static String folded(InstanceKey key) {
+        return InstanceValues.word(key.service()).toLowerCase(Locale.ROOT);
+    }
+}
