@@ -85,8 +85,8 @@ groups:
         expr: registry_certificate_expires_seconds < 14 * 86400
         labels: { severity: warning }
         annotations:
-          summary: The certificate of {{ $labels.instance }} ends within 14 days
-          description: See "Renew" in docs/security.md.
+          summary: The certificate or the CA of {{ $labels.instance }} expires within 14 days
+          description: The log of the node names the certificate. See "Renew" in docs/security.md.
 
       - alert: RegistryConnectionsRunOut
         # Of three nodes, two must be able to take the clients of the third.

@@ -41,7 +41,7 @@ public final class TlsText {
                         && tls.certificateExpiresAt().isBefore(now.plus(SOON)));
         if (!ending.isEmpty()) {
             lines.add(warning + "certificates with less than " + SOON.toDays() + " days left: " + ending
-                    + ". Renew them.");
+                    + ". Renew the certificate or its CA; the node's log names the one that expires.");
         }
         String open = ids(nodes, TlsStatus::plaintextBeyondLoopback);
         if (!open.isEmpty()) {

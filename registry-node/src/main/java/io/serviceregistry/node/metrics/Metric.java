@@ -31,7 +31,7 @@ public enum Metric {
     CERTIFICATE_EXPIRES(
             "registry.certificate.expires",
             Kind.SECONDS,
-            "How long the node's certificate is still valid; not a number without one"),
+            "Time until the node's certificate or its CA expires; not a number without one"),
     TLS_FAILURES(
             "registry.tls.failures",
             Kind.COUNTER,

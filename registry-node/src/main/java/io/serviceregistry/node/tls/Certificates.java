@@ -14,6 +14,7 @@ final class Certificates {
     private final String nodeId;
     private final Handshakes handshakes;
     private final Clock clock;
+    private final ExpiryWarning expiryWarning;
 
     private volatile TlsMaterial material;
     private TlsFiles files;
@@ -27,9 +28,11 @@ final class Certificates {
         this.nodeId = nodeId;
         this.handshakes = handshakes;
         this.clock = clock;
+        this.expiryWarning = new ExpiryWarning(clock);
         TlsFiles first = TlsFiles.read(config);
         first.check(names, nodeId);
         use(first);
+        expiryWarning.check(material.expiry());
     }
 
     TlsMaterial current() {
@@ -46,7 +49,9 @@ final class Certificates {
             if (!found.equals(files)) {
                 found.check(names, nodeId);
                 use(found);
-                LOG.info("New files of TLS are in use; the certificate is valid until {}", material.expiresAt());
+                LOG.info(
+                        "New files of TLS are in use; they are valid until {}",
+                        material.expiry().time());
             }
             complaint = "";
         } catch (UnusableFilesException e) {
@@ -55,6 +60,7 @@ final class Certificates {
                 LOG.warn("The former files of TLS stay in use: {}", complaint);
             }
         }
+        expiryWarning.check(material.expiry());
     }
 
     private void use(TlsFiles good) throws UnusableFilesException {

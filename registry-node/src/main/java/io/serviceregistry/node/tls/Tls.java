@@ -106,8 +106,9 @@ public final class Tls {
     }
 
     public TlsStatus status() {
-        long expiresAtMillis =
-                certificates == null ? 0 : certificates.current().expiresAt().toEpochMilli();
+        long expiresAtMillis = certificates == null
+                ? 0
+                : certificates.current().expiry().time().toEpochMilli();
         return new TlsStatus(mode(), expiresAtMillis, plaintextBeyondLoopback);
     }
 

@@ -6,13 +6,10 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Comparator;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /** The files of a node as they were at one look. Equal when their texts are: times of files say nothing behind links that are swapped. */
@@ -54,7 +51,7 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
             }
         }
         try {
-            X509TrustManager roots = trust(nodesCa);
+            X509TrustManager roots = TrustedRoots.trustManager(nodesCa);
             roots.checkServerTrusted(chain, KEY_EXCHANGE);
             roots.checkClientTrusted(chain, KEY_EXCHANGE);
         } catch (GeneralSecurityException | IOException | RuntimeException e) {
@@ -72,12 +69,9 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(own, NO_PASSWORD);
             return new TlsMaterial(
-                    context(keys, new NodeTrust(trust(nodesCa), names, handshakes)),
-                    context(keys, trust(ca)),
-                    Stream.of(chain)
-                            .map(each -> each.getNotAfter().toInstant())
-                            .min(Comparator.naturalOrder())
-                            .orElseThrow());
+                    context(keys, new NodeTrust(TrustedRoots.trustManager(nodesCa), names, handshakes)),
+                    context(keys, TrustedRoots.trustManager(ca)),
+                    Expiry.of(this));
         } catch (GeneralSecurityException | IOException | RuntimeException e) {
             throw cert.unusable("cannot be used: " + e.getMessage());
         }
@@ -93,19 +87,8 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
         return context;
     }
 
-    private static X509TrustManager trust(PemFile roots)
-            throws GeneralSecurityException, IOException, UnusableFilesException {
-        KeyStore store = emptyStore();
-        for (X509Certificate root : roots.certificates()) {
-            store.setCertificateEntry("root-" + store.size(), root);
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        return (X509TrustManager) trust.getTrustManagers()[0];
-    }
-
     /** PKCS #12 would spend ten thousand rounds on hiding a key that never leaves the memory. */
-    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+    static KeyStore emptyStore() throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         return store;

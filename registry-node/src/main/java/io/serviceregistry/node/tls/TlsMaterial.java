@@ -1,6 +1,5 @@
 package io.serviceregistry.node.tls;
 
-import java.time.Instant;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -8,7 +7,5 @@ import javax.net.ssl.SSLContext;
  *
  * <p>A caller who resumes a session shows no certificate, and sessions belong to a context. So new files make new contexts, or a
  * removed root would let its callers in for ever; and nodes have a context of their own, or a client's session would open their ports.
- *
- * @param expiresAt the earliest end of the certificates in the chain
  */
-record TlsMaterial(SSLContext forNodes, SSLContext forClients, Instant expiresAt) {}
+record TlsMaterial(SSLContext forNodes, SSLContext forClients, Expiry expiry) {}

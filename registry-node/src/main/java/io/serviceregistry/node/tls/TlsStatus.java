@@ -5,7 +5,7 @@ import io.serviceregistry.node.config.TlsMode;
 /**
  * How a node uses TLS.
  *
- * @param expiresAtMillis the wall time at which its certificate ends; 0 without one
+ * @param expiresAtMillis the wall time at which its certificate or a CA that it depends on expires; 0 without one
  * @param plaintextBeyondLoopback whether other machines may reach it in plaintext
  */
 public record TlsStatus(TlsMode mode, long expiresAtMillis, boolean plaintextBeyondLoopback) {

@@ -17,6 +17,14 @@ public final class Authority {
         this.own = own;
     }
 
+    /** A root that may expire before the certificates that it issues. */
+    public static Authority expiringAt(Instant expiry) throws Exception {
+        return new Authority(valid().subject("CN=authority")
+                .setIsCertificateAuthority(true)
+                .notAfter(expiry)
+                .buildSelfSigned());
+    }
+
     /** One that this one vouches for. */
     public Authority below() throws Exception {
         return new Authority(issue(valid().subject("CN=below").setIsCertificateAuthority(true)));

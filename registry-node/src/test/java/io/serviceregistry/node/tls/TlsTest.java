@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -199,6 +200,70 @@ class TlsTest {
     }
 
     @Test
+    void warnsDailyBeforeTheCaExpiresAndAgainWhenItHas() throws Exception {
+        Instant expiry = inDays(20);
+        useChainBelow(Authority.expiringAt(expiry));
+        clock.advance(
+                Duration.ofMillis(expiry.toEpochMilli() - clock.wallMillis()).minusDays(15));
+        Tls tls = open();
+        assertThat(tls.status().expiresAtMillis()).isEqualTo(expiry.toEpochMilli());
+        assertThat(lines()).isEmpty();
+
+        for (int days : new int[] {2, 1, 13}) {
+            clock.advance(Duration.ofDays(days));
+            reloadTwice(tls);
+        }
+
+        String ca = "The CA certificate \"CN=authority\" (tls.ca: " + files.ca() + ") ";
+        assertThat(lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith(ca + "expires at " + expiry),
+                        line -> assertThat(line).startsWith(ca + "expires at " + expiry),
+                        line -> assertThat(line).startsWith(ca + "expired at " + expiry));
+    }
+
+    @Test
+    void anOldRootThatTheNodeNoLongerUsesDoesNotCount() throws Exception {
+        Authority current = Authority.expiringAt(inDays(20));
+        useChainBelow(current);
+        files.trust(Authority.expiringAt(inDays(1)), current, new Authority());
+
+        assertThat(open().status().expiresAtMillis())
+                .isEqualTo(current.root()
+                        .getCertificate()
+                        .getNotAfter()
+                        .toInstant()
+                        .toEpochMilli());
+    }
+
+    @Test
+    void aRootThatIsRenewedWithTheSameKeyCountsWithItsLaterExpiry() throws Exception {
+        Authority old = Authority.expiringAt(inDays(1));
+        useChainBelow(old);
+        Instant expiry = inDays(20);
+        X509Bundle renewed = old.issue(new CertificateBuilder()
+                .subject("CN=authority")
+                .setIsCertificateAuthority(true)
+                .publicKey(old.root().getKeyPair().getPublic())
+                .notAfter(expiry));
+        Files.writeString(files.ca(), old.root().getCertificatePEM() + renewed.getCertificatePEM());
+
+        assertThat(open().status().expiresAtMillis()).isEqualTo(expiry.toEpochMilli());
+    }
+
+    @Test
+    void aSeparateCaOfClientsCounts() throws Exception {
+        Instant expiry = inDays(2);
+        Path clients = NodeFiles.issued(files.directory(), Authority.expiringAt(expiry), "test", "n2")
+                .ca();
+        NodeConfig config = files.config(
+                TlsMode.REQUIRED,
+                Map.of("REGISTRY_TLS_NODES_CA", files.ca().toString(), "REGISTRY_TLS_CA", clients.toString()));
+
+        assertThat(new Tls(config, clock).status().expiresAtMillis()).isEqualTo(expiry.toEpochMilli());
+    }
+
+    @Test
     void wrongFilesLeaveTheFormerInUseAndOneLineEach() throws Exception {
         Tls tls = open();
         SSLContext former = tls.forNodes();
@@ -298,6 +363,20 @@ class TlsTest {
         });
 
         assertThat(lines()).noneMatch(line -> line.contains(secret) || line.contains("\n"));
+    }
+
+    /** The certificate file contains the leaf and an intermediate CA, but not the root. */
+    private void useChainBelow(Authority root) throws Exception {
+        Authority intermediate = root.below();
+        X509Bundle own = intermediate.node("test", "n1");
+        files.use(own);
+        Files.writeString(
+                files.cert(), own.getCertificatePEM() + intermediate.root().getCertificatePEM());
+        files.trust(root);
+    }
+
+    private static Instant inDays(int days) {
+        return Instant.now().plus(Duration.ofDays(days)).truncatedTo(ChronoUnit.SECONDS);
     }
 
     private Tls open() throws StartException {

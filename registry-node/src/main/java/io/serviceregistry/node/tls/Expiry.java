@@ -1,0 +1,69 @@
+package io.serviceregistry.node.tls;
+
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The certificate that a node depends on and that expires first.
+ *
+ * <p>CA certificates count. The JDK ignores the validity of a trusted root, so the nodes keep working when it expires, but OpenSSL
+ * and Go reject the chain. Roots that the node does not depend on do not count: a file often keeps an old root during a rotation.
+ *
+ * @param file the file that contains the certificate
+ */
+record Expiry(X509Certificate certificate, PemFile file) {
+    private static final Comparator<Expiry> BY_TIME = Comparator.comparing(Expiry::time);
+
+    /** Considers the node's chain, the CAs above it, and the CA of clients if it has a separate file. */
+    static Expiry of(TlsFiles files) throws UnusableFilesException {
+        List<Expiry> chain = in(files.cert());
+        List<Expiry> issuers =
+                Stream.concat(chain.stream(), in(files.nodesCa()).stream()).toList();
+        List<Expiry> limits = new ArrayList<>(chain);
+        limits.add(chain.get(0).limitedBy(issuers));
+        // Any root in the file can sign client certificates, so the file is usable until the last one expires.
+        limits.add(in(files.ca()).stream().max(BY_TIME).orElseThrow());
+        return limits.stream().min(BY_TIME).orElseThrow();
+    }
+
+    Instant time() {
+        return certificate.getNotAfter().toInstant();
+    }
+
+    /** Follows the longest-lived path to a root. A CA that was renewed with the same key, or cross-signed, has several paths. */
+    private Expiry limitedBy(List<Expiry> candidates) {
+        if (isSignedBy(this)) {
+            return this;
+        }
+        List<Expiry> others = candidates.stream()
+                .filter(other -> !other.certificate.equals(certificate))
+                .toList();
+        return others.stream()
+                .filter(this::isSignedBy)
+                .map(issuer -> issuer.limitedBy(others))
+                .max(BY_TIME)
+                .filter(issuer -> issuer.time().isBefore(time()))
+                .orElse(this);
+    }
+
+    private boolean isSignedBy(Expiry issuer) {
+        if (!certificate.getIssuerX500Principal().equals(issuer.certificate.getSubjectX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(issuer.certificate.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false; // another CA with the same name
+        }
+    }
+
+    private static List<Expiry> in(PemFile file) throws UnusableFilesException {
+        return file.certificates().stream().map(each -> new Expiry(each, file)).toList();
+    }
+}

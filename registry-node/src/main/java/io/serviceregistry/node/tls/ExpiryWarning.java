@@ -1,0 +1,44 @@
+package io.serviceregistry.node.tls;
+
+import io.serviceregistry.node.config.Quoted;
+import io.serviceregistry.node.time.Clock;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs a daily warning while a certificate is about to expire or has expired. Not thread-safe. */
+final class ExpiryWarning {
+    private static final Logger LOG = LoggerFactory.getLogger(ExpiryWarning.class);
+    private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+
+    /** The same as in the alert rule and in {@code registryctl cluster status}. */
+    private static final int WARNING_DAYS = 14;
+
+    private record Warning(X509Certificate certificate, long daysLeft) {}
+
+    private final Clock clock;
+    private @Nullable Warning lastWarning;
+
+    ExpiryWarning(Clock clock) {
+        this.clock = clock;
+    }
+
+    void check(Expiry expiry) {
+        X509Certificate certificate = expiry.certificate();
+        Warning warning =
+                new Warning(certificate, Math.floorDiv(expiry.time().toEpochMilli() - clock.wallMillis(), DAY_MILLIS));
+        if (warning.daysLeft() >= WARNING_DAYS || warning.equals(lastWarning)) {
+            return;
+        }
+        lastWarning = warning;
+        LOG.warn(
+                "The {} {} ({}) {} at {}; see \"Renew\" in docs/security.md",
+                certificate.getBasicConstraints() < 0 ? "certificate" : "CA certificate",
+                Quoted.of(certificate.getSubjectX500Principal().getName()),
+                Quoted.message(expiry.file().toString()),
+                warning.daysLeft() < 0 ? "expired" : "expires",
+                expiry.time());
+    }
+}
