@@ -152,7 +152,11 @@ auth:
   jwt-audience: ""
   # The issuer's keys as a JWK set: a file or an https URL.
   jwt-keys: ""
-  # The claim with the caller's name, or with a list of names.
+  # A PEM file with the CA of that URL. Without it, the JDK's trust store is used.
+  jwt-keys-ca: ""
+  # A file with a bearer token for that URL.
+  jwt-keys-token-file: ""
+  # The claim with the caller's name, or with a list of names. Dots name a nested claim: realm_access.roles.
   jwt-claim: sub
 
 # Calls a second of one caller at this node; each address counts as one anonymous caller. 0 means any number.

@@ -1,43 +1,43 @@
 package io.serviceregistry.node.auth;
 
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKSet;
 import io.serviceregistry.node.config.JwtConfig;
 import io.serviceregistry.node.config.Quoted;
-import io.serviceregistry.node.config.TextFile;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.text.ParseException;
-import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The public keys of the issuer of JWTs. One thread fetches them in the background, so that no call waits for the issuer; while the
- * issuer is away the last keys hold.
+ * The public keys of the issuer of JWTs. One thread fetches them in the background, so that no call waits for the issuer. The last
+ * keys stay in use while the issuer is unreachable.
  */
 public final class IssuerKeys {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
-    private static final long FETCH_EVERY_NANOS = Duration.ofMinutes(5).toNanos();
-    private static final long FRESH_NANOS = Duration.ofSeconds(5).toNanos();
-    private static final int TIMEOUT_MILLIS = 5_000;
-    private static final int MAX_BYTES = 1 << 20;
 
     private final JwtConfig config;
-    private final Clock clock;
-    private volatile Optional<List<JWK>> keys = Optional.empty();
-    private volatile boolean wanted = true;
-    private volatile long fetchedAtNanos;
-    private boolean failing;
+    private final KeySource source;
+    private final FetchSchedule schedule;
+    private volatile Optional<KeySet> keys = Optional.empty();
+    private String lastFailure = "";
 
     IssuerKeys(JwtConfig config, Clock clock) throws StartException {
         this.config = config;
-        this.clock = clock;
+        this.source = new KeySource(config, clock);
+        this.schedule = new FetchSchedule(clock);
+        try {
+            source.checkFiles();
+        } catch (IOException e) {
+            throw new StartException(ExitCode.CONFIG, String.valueOf(e.getMessage()));
+        }
         if (config.keysAreAFile()) {
             try {
                 fetch();
@@ -47,51 +47,50 @@ public final class IssuerKeys {
         }
     }
 
-    /** Once a second. Reads a file each time; asks an issuer every five minutes, and after a key was missed. Blocks. */
+    /** Called once a second. Reads a file every time, and a URL according to the {@link FetchSchedule}. Blocks. */
     public void reload() {
-        if (!config.keysAreAFile()
-                && !wanted
-                && !failing
-                && clock.monotonicNanos() - fetchedAtNanos < FETCH_EVERY_NANOS) {
+        if (!config.keysAreAFile() && !schedule.isDue()) {
             return;
         }
         try {
             fetch();
-            failing = false;
+            lastFailure = "";
         } catch (IOException | ParseException | RuntimeException e) {
-            if (!failing) {
-                LOG.warn("{}; the keys stay as they are", why(e));
+            schedule.failed();
+            if (!lastFailure.equals(why(e))) {
+                lastFailure = why(e);
+                LOG.warn("{}; the keys stay as they are", lastFailure);
             }
-            failing = true;
         }
     }
 
     /** Empty until the issuer has answered once. */
     Optional<List<JWK>> current() {
-        return keys;
+        return keys.map(KeySet::keys);
     }
 
-    /** A JWT names a key that is not here; true when the keys are old enough for the issuer to have a new one. */
-    boolean missed() {
-        wanted = true;
-        return clock.monotonicNanos() - fetchedAtNanos > FRESH_NANOS;
+    /** Records a JWT that no current key has signed. Returns true if the issuer may have a newer key. */
+    boolean missed(@Nullable String keyId) {
+        return schedule.missed(TokenText.hash(Objects.requireNonNullElse(keyId, "")));
     }
 
     private void fetch() throws IOException, ParseException {
-        wanted = false;
-        // HttpURLConnection follows no redirect to another scheme, so https stays https.
-        JWKSet set = config.keysAreAFile()
-                ? JWKSet.parse(TextFile.read(Path.of(config.keys())))
-                : JWKSet.load(config.keys().toURL(), TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_BYTES);
-        Optional<List<JWK>> fetched = Optional.of(set.toPublicJWKSet().getKeys());
-        if (!fetched.equals(keys)) {
-            keys = fetched;
-            LOG.info("The issuer of JWTs has {} public keys", fetched.get().size());
+        schedule.started();
+        KeySet fetched = KeySet.parse(source.read());
+        boolean changed = !keys.equals(Optional.of(fetched));
+        if (changed) {
+            keys = Optional.of(fetched);
+            LOG.info("The issuer of JWTs has {} public keys", fetched.keys().size());
+            if (!fetched.skipped().isEmpty()) {
+                LOG.warn("Skipped unusable keys in {}: {}", JwtConfig.KEYS, String.join(", ", fetched.skipped()));
+            }
         }
-        fetchedAtNanos = clock.monotonicNanos();
+        schedule.succeeded(changed);
     }
 
     private String why(Exception e) {
-        return Quoted.message(JwtConfig.KEYS + ": " + config.keys() + " gives no JWK set (" + e + ')');
+        String location = config.keys().toString().split("\\?", 2)[0]; // a query may contain a secret
+        String hint = e instanceof SSLHandshakeException ? "; check " + JwtConfig.KEYS_CA : "";
+        return Quoted.message(JwtConfig.KEYS + ": " + location + " gives no JWK set (" + e + hint + ')');
     }
 }

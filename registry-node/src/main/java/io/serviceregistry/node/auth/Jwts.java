@@ -2,12 +2,9 @@ package io.serviceregistry.node.auth;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.crypto.ECDSAVerifier;
-import com.nimbusds.jose.crypto.RSASSAVerifier;
-import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.JWSVerifier;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKMatcher;
-import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.serviceregistry.node.config.JwtConfig;
@@ -150,7 +147,18 @@ final class Jwts {
                 claims.getNotBeforeTime() == null
                         || claims.getNotBeforeTime().toInstant().toEpochMilli() <= clock.wallMillis() + AHEAD_MILLIS,
                 "is not valid yet");
-        return new Checked(names(claims.getClaim(config.claim())), expiresAtMillis, signer(jwt, address));
+        return new Checked(names(claim(claims.getClaims(), config.claim())), expiresAtMillis, signer(jwt, address));
+    }
+
+    /** Follows a dotted path. A name may itself contain dots, as in {@code kubernetes.io} or a URL, so the longest match is first. */
+    private static @Nullable Object claim(Map<?, ?> claims, String path) {
+        Object found = claims.get(path);
+        for (int dot = path.lastIndexOf('.'); found == null && dot > 0; dot = path.lastIndexOf('.', dot - 1)) {
+            if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> nested) {
+                found = claim(nested, path.substring(dot + 1));
+            }
+        }
+        return found;
     }
 
     private List<String> names(@Nullable Object claim) throws WrongException {
@@ -171,7 +179,7 @@ final class Jwts {
         for (JWK key : keys.current().orElse(List.of())) {
             if (fitting.matches(key)) {
                 budgets.spend(Budgets.Kind.SIGNATURES, address);
-                var verifier = key instanceof RSAKey rsa ? new RSASSAVerifier(rsa) : new ECDSAVerifier((ECKey) key);
+                JWSVerifier verifier = KeySet.verifier(key);
                 if (verifier.supportedJWSAlgorithms().contains(jwt.getHeader().getAlgorithm())
                         && jwt.verify(verifier)) {
                     return key;
@@ -181,7 +189,9 @@ final class Jwts {
         // With an id, a key that fits is the one that was meant: the signature is wrong.
         boolean forged = jwt.getHeader().getKeyID() != null
                 && keys.current().orElse(List.of()).stream().anyMatch(fitting::matches);
-        throw new WrongException("is not signed by a key in auth.jwt-keys", !forged && keys.missed());
+        throw new WrongException(
+                "is not signed by a key in auth.jwt-keys",
+                !forged && keys.missed(jwt.getHeader().getKeyID()));
     }
 
     private static void require(boolean holds, String otherwise) throws WrongException {

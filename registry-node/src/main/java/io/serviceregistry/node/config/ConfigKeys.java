@@ -31,6 +31,8 @@ final class ConfigKeys {
             JwtConfig.ISSUER,
             JwtConfig.AUDIENCE,
             JwtConfig.KEYS,
+            JwtConfig.KEYS_CA,
+            JwtConfig.KEYS_TOKEN_FILE,
             EurekaConfig.PEERS,
             ConsulConfig.BRIDGE,
             AuditConfig.FILE);
@@ -90,6 +92,8 @@ final class ConfigKeys {
         keys.put(JwtConfig.ISSUER, "");
         keys.put(JwtConfig.AUDIENCE, "");
         keys.put(JwtConfig.KEYS, "");
+        keys.put(JwtConfig.KEYS_CA, "");
+        keys.put(JwtConfig.KEYS_TOKEN_FILE, "");
         keys.put(JwtConfig.CLAIM, "sub");
         keys.put("budget.reads", "200000");
         keys.put("budget.writes", "50000");

@@ -2,6 +2,7 @@ package io.serviceregistry.node.config;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,21 +13,35 @@ import java.util.stream.Stream;
  *
  * @param audience without one, a JWT that was shown to any other service could be used here
  * @param keys where the issuer's JWK set is: a file, or a URL that nobody on the way can answer for
- * @param claim has the caller's name, or a list of names
+ * @param keysCa the CA of that URL, in place of the JDK's trust store
+ * @param keysTokenFile contains a bearer token for that URL
+ * @param claim the name or the dotted path of the claim with the caller's name, or with a list of names
  */
-public record JwtConfig(String issuer, String audience, URI keys, String claim) {
+public record JwtConfig(
+        String issuer, String audience, URI keys, Optional<Path> keysCa, Optional<Path> keysTokenFile, String claim) {
     public static final String KEYS = "auth.jwt-keys";
+    public static final String KEYS_CA = "auth.jwt-keys-ca";
+    public static final String KEYS_TOKEN_FILE = "auth.jwt-keys-token-file";
     static final String ISSUER = "auth.jwt-issuer";
     static final String AUDIENCE = "auth.jwt-audience";
     static final String CLAIM = "auth.jwt-claim";
 
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
+    public JwtConfig {
+        if (keysCa.isPresent() && !"https".equalsIgnoreCase(keys.getScheme())) {
+            throw new ConfigException(KEYS_CA, KEYS_CA + " is set, but " + KEYS + " is not an https URL");
+        }
+        if (keysTokenFile.isPresent() && "file".equals(keys.getScheme())) {
+            throw new ConfigException(KEYS_TOKEN_FILE, KEYS_TOKEN_FILE + " is set, but " + KEYS + " is not a URL");
+        }
+    }
+
     static Optional<JwtConfig> read(ConfigValues values) {
         List<String> all = List.of(ISSUER, AUDIENCE, KEYS);
         List<String> missing =
                 all.stream().filter(key -> values.text(key).isEmpty()).toList();
-        Optional<String> given = Stream.of(ISSUER, AUDIENCE, KEYS, CLAIM)
+        Optional<String> given = Stream.of(ISSUER, AUDIENCE, KEYS, KEYS_CA, KEYS_TOKEN_FILE, CLAIM)
                 .filter(key -> !values.text(key).equals(ConfigKeys.DEFAULTS.get(key)))
                 .findFirst();
         if (given.isEmpty()) {
@@ -36,7 +51,13 @@ public record JwtConfig(String issuer, String audience, URI keys, String claim) 
             throw new ConfigException(
                     given.get(), given.get() + " is set, and needs " + String.join(" and ", missing) + " too");
         }
-        return Optional.of(new JwtConfig(values.text(ISSUER), values.text(AUDIENCE), keys(values), values.text(CLAIM)));
+        return Optional.of(new JwtConfig(
+                values.text(ISSUER),
+                values.text(AUDIENCE),
+                keys(values),
+                values.findFile(KEYS_CA),
+                values.findFile(KEYS_TOKEN_FILE),
+                values.text(CLAIM)));
     }
 
     public boolean keysAreAFile() {

@@ -25,12 +25,21 @@ import io.serviceregistry.node.testkit.ManualClock;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** JWTs of an issuer on loopback, at the second 0 of 1970. */
 class JwtsTest {
@@ -39,8 +48,11 @@ class JwtsTest {
     private final ManualClock clock = new ManualClock();
     private final JWK key;
     private final HttpServer issuer;
-    private final Auth auth;
+    private final AtomicInteger fetches = new AtomicInteger();
+    private final List<String> authorizations = new CopyOnWriteArrayList<>();
+    private Auth auth;
     private volatile String published;
+    private volatile int status = 200;
 
     JwtsTest() throws Exception {
         clock.advance(Duration.ofMillis(-clock.wallMillis()));
@@ -48,17 +60,26 @@ class JwtsTest {
         published = new JWKSet(key).toString();
         issuer = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         issuer.createContext("/", exchange -> {
-            exchange.sendResponseHeaders(200, 0);
+            fetches.incrementAndGet();
+            authorizations.addAll(exchange.getRequestHeaders().getOrDefault("Authorization", List.of()));
+            exchange.getResponseHeaders().add("Location", "/elsewhere");
+            exchange.sendResponseHeaders(status, 0);
             exchange.getResponseBody().write(published.getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
         issuer.start();
+        auth = auth("groups", Optional.empty());
+    }
+
+    private Auth auth(String claim, Optional<Path> tokenFile) throws Exception {
         JwtConfig config = new JwtConfig(
                 "issuer",
                 "registry",
                 URI.create("http://127.0.0.1:" + issuer.getAddress().getPort()),
-                "groups");
-        auth = Gates.auth(new AuthConfig(false, Optional.empty(), Optional.of(config)), Gates.NO_BUDGETS, clock);
+                Optional.empty(),
+                tokenFile,
+                claim);
+        return Gates.auth(new AuthConfig(false, Optional.empty(), Optional.of(config)), Gates.NO_BUDGETS, clock);
     }
 
     @AfterEach
@@ -143,6 +164,7 @@ class JwtsTest {
         assertThat(old.holds().getAsBoolean()).isTrue();
 
         published = new JWKSet(next).toString();
+        clock.advance(Duration.ofSeconds(1));
         reload();
         assertThat(prove(jwt).identity().names()).containsExactly("jwt:ana");
         assertThat(old.holds().getAsBoolean()).isFalse();
@@ -157,6 +179,134 @@ class JwtsTest {
 
         assertThatThrownBy(() -> prove(forged)).isInstanceOf(OverBudgetException.class);
         assertThat(prove(known).flaw()).isEmpty();
+    }
+
+    @Test
+    void aRepeatedUnknownKeyIsRejectedAndDoesNotDelayARotation() throws Exception {
+        reload();
+        String former = signedBy("former");
+        repeatFor(50, second -> former);
+        assertThat(fetches).hasValue(2);
+        assertThat(prove(former).flaw().orElseThrow().ofThisNode()).isFalse();
+
+        JWK next = new ECKeyGenerator(Curve.P_256).keyID("next").generate();
+        published = new JWKSet(next).toString();
+        String rotated = signed(GOOD, next, JWSAlgorithm.ES256);
+        repeatFor(1, second -> rotated);
+        assertThat(prove(rotated).flaw()).isEmpty();
+    }
+
+    @Test
+    void aKeyThatIsPublishedLateArrivesWithinAMinute() throws Exception {
+        reload();
+        JWK late = new ECKeyGenerator(Curve.P_256).keyID("late").generate();
+        String jwt = signed(GOOD, late, JWSAlgorithm.ES256);
+        repeatFor(1, second -> jwt);
+        published = new JWKSet(late).toString();
+        repeatFor(60, second -> jwt);
+
+        assertThat(prove(jwt).flaw()).isEmpty();
+        assertThat(fetches).hasValue(3);
+    }
+
+    @Test
+    void everNewKeyIdsCauseOneFetchInTwentySeconds() throws Exception {
+        reload();
+        repeatFor(60, second -> signedBy("key-" + second));
+
+        assertThat(fetches).hasValue(1 + 3);
+    }
+
+    @Test
+    void failedFetchesBackOff() throws Exception {
+        reload();
+        status = 503;
+        repeatFor(60, second -> signedBy("key-" + second));
+
+        assertThat(fetches).as("at 0, 1, 2, 4, 8, 16 and 32 s").hasValue(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'kty': 'EC', 'crv': 'BP-256', 'x': 'AA', 'y': 'AA'}",
+                "{'kty': 'EC', 'crv': 'P-256', 'x': 'AA', 'y': 'AA'}",
+                "{'kty': 'RSA', 'kid': 'next', 'n': 'AQ', 'e': 'AQAB'}",
+                "{'kty': 'OKP', 'crv': 'Ed9', 'x': 'AA'}",
+                "{'kty': 'AKP', 'alg': 'ML-DSA-44'}",
+                "{'kty': 'oct', 'k': 'AA'}",
+                "{'kty': 'RSA'}",
+                "7",
+                "null"
+            })
+    void anUnusableKeyDoesNotBlockRotationOrRevocation(String unusable) throws Exception {
+        reload();
+        Proof revoked = prove(signed(GOOD));
+        JWK next = new ECKeyGenerator(Curve.P_256).keyID("next").generate();
+        published = "{\"keys\": [" + unusable.replace('\'', '"') + ", " + next.toPublicJWK() + "]}";
+        clock.advance(Duration.ofMinutes(5));
+        reload();
+
+        assertThat(prove(signed(GOOD, next, JWSAlgorithm.ES256)).flaw()).isEmpty();
+        assertThat(revoked.holds().getAsBoolean()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            realm_access.roles           | 'realm_access': {'roles': ['ops']}
+            resource_access.my.app.roles | 'resource_access': {'my': {}, 'my.app': {'roles': ['ops']}}
+            https://example.com/roles    | 'https://example.com/roles': 'ops'
+            a.b                          | 'a.b': 'ops', 'a': {'b': 'other'}
+            a.b.c                        | 'a.b': {}, 'a': {'b': {'c': 'ops'}}
+            """)
+    void theClaimMayBeNestedAndMayContainDots(String path, String claims) throws Exception {
+        auth = auth(path, Optional.empty());
+        reload();
+
+        assertThat(prove(signed(GOOD.replace("'groups': 'ana'", claims)))
+                        .identity()
+                        .names())
+                .containsExactly("jwt:ops");
+        assertThat(why(signed(GOOD))).contains("0 names in its claim " + path);
+    }
+
+    @Test
+    void theTokenIsReadForEveryFetchAndFollowsNoRedirect(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("token"), "first\r\n");
+        auth = auth("groups", Optional.of(file));
+        reload();
+        Files.writeString(file, "second");
+        status = 302;
+        clock.advance(Duration.ofMinutes(5));
+        reload();
+
+        assertThat(authorizations).containsExactly("Bearer first", "Bearer second");
+    }
+
+    @Test
+    void anUnusableTokenFileStopsTheStartWithoutShowingASecret(@TempDir Path directory) throws Exception {
+        Path twoLines = Files.writeString(directory.resolve("token"), "secret\nsecret");
+        for (Path file : List.of(twoLines, directory.resolve("secret"))) {
+            assertThatThrownBy(() -> auth("groups", Optional.of(file)))
+                    .hasMessageStartingWith("auth.jwt-keys-token-file")
+                    .hasMessageNotContaining("secret");
+        }
+    }
+
+    /** Presents a JWT once a second, and reloads as often as a node does. */
+    private void repeatFor(int seconds, IntFunction<String> jwt) {
+        for (int second = 0; second < seconds; second++) {
+            clock.advance(Duration.ofSeconds(1));
+            prove(jwt.apply(second));
+            reload();
+        }
+    }
+
+    /** The signature is never checked, because no key has this id. */
+    private static String signedBy(String unknownKeyId) {
+        JWSHeader header =
+                new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(unknownKeyId).build();
+        return header.toBase64URL() + "." + payload(GOOD).toBase64URL() + ".AAAA";
     }
 
     private void reload() {
