@@ -63,6 +63,9 @@ final class Register implements Callable<Integer> {
                     "a COMMAND needs --keep-alive: " + String.join(" ", program));
         }
         InstanceSpec spec = arguments.spec(probes, keepAlive);
+        if (!session.isJson() && spec.tags().stream().anyMatch(tag -> tag.contains(",") && !tag.contains("="))) {
+            session.terminal().notice("warning: --tag has a comma, and is read as one tag (for several, repeat --tag)");
+        }
         if (keepAlive) {
             return new KeptAlive(session, spec, ifAbsent).run(program);
         }

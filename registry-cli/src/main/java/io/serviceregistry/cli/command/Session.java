@@ -6,6 +6,7 @@ import io.serviceregistry.cli.local.StateFolder;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.ErrorReport;
 import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.cli.output.Printable;
 import io.serviceregistry.cli.output.ProgressLine;
 import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.text.ShellWord;
@@ -60,7 +61,7 @@ public final class Session {
     /** Prints the answer: the JSON, or what prints it for people. */
     void answer(ObjectNode json, Runnable forPeople) {
         if (isJson()) {
-            terminal().answer(json.toString());
+            terminal().answer(Printable.json(json));
         } else {
             forPeople.run();
         }
@@ -71,7 +72,7 @@ public final class Session {
         if (options.isVerbose()) {
             terminal().trace(thrown);
         }
-        terminal().notice(json ? report.json().toString() : report.line());
+        terminal().notice(json ? Printable.json(report.json()) : report.line());
         return report.exitCode().number();
     }
 

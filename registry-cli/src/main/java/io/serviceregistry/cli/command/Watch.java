@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.command;
 
+import io.serviceregistry.cli.output.Printable;
 import io.serviceregistry.cli.output.WatchJson;
 import io.serviceregistry.cli.output.WatchText;
 import io.serviceregistry.client.InstanceChanges;
@@ -81,7 +82,7 @@ final class Watch implements Callable<Integer> {
         @Override
         public void synced(WatchedInstances previous, WatchedInstances current) {
             if (session.isJson()) {
-                session.terminal().answer(WatchJson.synced(current).toString());
+                session.terminal().answer(Printable.json(WatchJson.synced(current)));
             } else {
                 session.terminal()
                         .answer(WatchText.synced(current, session.terminal().style()));
@@ -92,7 +93,7 @@ final class Watch implements Callable<Integer> {
         @Override
         public void changed(InstanceChanges changes, WatchedInstances current) {
             if (session.isJson()) {
-                WatchJson.changes(changes).forEach(line -> session.terminal().answer(line.toString()));
+                WatchJson.changes(changes).forEach(line -> session.terminal().answer(Printable.json(line)));
             } else {
                 session.terminal()
                         .answer(WatchText.changes(changes, session.terminal().style()));

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.command;
 
 import io.serviceregistry.cli.outcome.ErrorReport;
+import io.serviceregistry.cli.text.Redacted;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -20,7 +21,7 @@ final class WrongCommandLine {
         if (thrown instanceof UnmatchedArgumentException unmatched) {
             String first = unmatched.getUnmatched().get(0);
             String what = unmatched.isUnknownOption()
-                    ? "there is no option '" + first + "'"
+                    ? "there is no option '" + Redacted.key(first) + "'"
                     : command.getSubcommands().isEmpty()
                             ? "'" + first + "' is one argument too many"
                             : "there is no command '" + first + "'";

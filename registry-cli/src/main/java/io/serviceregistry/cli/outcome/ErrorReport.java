@@ -7,6 +7,7 @@ import io.serviceregistry.cli.certs.CertsException;
 import io.serviceregistry.cli.compose.ComposeException;
 import io.serviceregistry.cli.local.LocalClusterException;
 import io.serviceregistry.cli.output.Printable;
+import io.serviceregistry.cli.text.Redacted;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * What a failed command says: one line, or the error object of JSON mode, and how the process ends.
@@ -25,11 +25,11 @@ import java.util.regex.Pattern;
  * @param particulars what else is known, such as the field, the value and the rule it breaks
  */
 public record ErrorReport(ExitCode exitCode, String reason, String message, Map<String, String> particulars) {
-    private static final Pattern SECRET = Pattern.compile("(reg_[\\w.-]{1,64}_)[0-9a-f]{64}");
-
-    /** Messages quote wrong arguments, and one of them may be a token. */
+    /** Messages quote wrong arguments, which may contain a token or a password. */
     public ErrorReport {
-        message = SECRET.matcher(message).replaceAll("$1...");
+        message = Redacted.message(message);
+        particulars = new TreeMap<>(particulars);
+        particulars.replaceAll((name, value) -> Redacted.message(value));
     }
 
     /** What there is to say of anything thrown. */
