@@ -57,6 +57,9 @@ public final class FileTemplate {
      */
     public FileTemplate(String source, String text, String namespace) {
         this.source = source;
+        TagSyntax.findBroken(text, InstanceValues::has).ifPresent(broken -> {
+            throw wrong(broken);
+        });
         try {
             this.template = COMPILER.compile(withFullEnds(text));
         } catch (MustacheException | IndexOutOfBoundsException e) {

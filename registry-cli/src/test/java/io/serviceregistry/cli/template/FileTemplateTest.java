@@ -164,12 +164,25 @@ class FileTemplateTest {
         "{{#service a}}{{#instances}}x{{/instances}}{{/service}}, {{#services}}",
         "{{>other}}, one piece",
         "{{}}, t:",
+        "{{#service a}}server {{address};{{/service a}}, line 1: the tag that starts with '{{address' lacks a brace",
+        "{{#service a}}{{host:{{port}}{{/service a}}, lacks a brace",
+        "{{#service a}}{{adress}{{/service a}}, lacks a brace",
+        "{{#service a}}{port}}{{/service a}}, lacks a brace",
+        "{{#service a}x{{/service a}}, lacks a brace",
+        "{{#service a}}x{/service a}}, lacks a brace",
         "'', no service"
     })
     void mistakeShowsWithoutAnyInstance(String text, String said) {
         assertThatThrownBy(() -> new FileTemplate("t", text, ""))
                 .isInstanceOf(CliException.class)
                 .hasMessageContaining(said);
+    }
+
+    @Test
+    void bracesOfOtherLanguagesStayText() {
+        assertThat(each("{\"a\":{\"p\":{{port}} }} t = {x={y}} {{! {{port} }}${host}", P1))
+                .isEqualTo("{\"a\":{\"p\":80 }} t = {x={y}} ${host}");
+        assertThat(each("{{=<% %>=}}{{port}<%={{ }}=%>", P1)).isEqualTo("{{port}");
     }
 
     @Test
