@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -15,14 +14,9 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -40,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class AgentApi implements AutoCloseable {
     static final int MAX_CONNECTIONS = 1_024;
 
-    private static final int MAX_BODY_BYTES = 64 << 10; // several times the largest metadata
     private static final long MAX_SILENT_SECONDS =
             ApiRoutes.MAX_WAIT.plusMinutes(1).toSeconds();
 
@@ -68,7 +61,7 @@ public final class AgentApi implements AutoCloseable {
                                 .addLast(
                                         new ReadTimeoutHandler(MAX_SILENT_SECONDS, TimeUnit.SECONDS),
                                         new HttpServerCodec(),
-                                        new HttpObjectAggregator(MAX_BODY_BYTES),
+                                        new RequestLimits(),
                                         new Connection());
                     }
                 })
@@ -114,7 +107,7 @@ public final class AgentApi implements AutoCloseable {
                 return;
             }
             if (request.decoderResult().isFailure() || !ByteBufUtil.isText(request.content(), UTF_8)) {
-                send(context, Answer.error(400, "MALFORMED", "expected HTTP/1.1 with a body in UTF-8"), false);
+                send(context, RequestLimits.unreadable(request), false);
                 return;
             }
             boolean keepAlive = HttpUtil.isKeepAlive(request);
@@ -135,19 +128,7 @@ public final class AgentApi implements AutoCloseable {
     }
 
     private static void send(ChannelHandlerContext context, Answer answer, boolean keepAlive) {
-        byte[] body = (answer.body() + "\n").getBytes(UTF_8);
-        FullHttpResponse response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), Unpooled.wrappedBuffer(body));
-        response.headers()
-                .set("Content-Type", "application/json")
-                .setInt("Content-Length", body.length)
-                .set("Cache-Control", "no-store")
-                .set("X-Content-Type-Options", "nosniff")
-                .set("Connection", keepAlive ? "keep-alive" : "close");
-        if (response.status().equals(HttpResponseStatus.UNAUTHORIZED)) {
-            response.headers().set("WWW-Authenticate", "Bearer");
-        }
-        var unused = context.writeAndFlush(response)
+        var unused = context.writeAndFlush(answer.toResponse(keepAlive))
                 .addListener(keepAlive ? ChannelFutureListener.CLOSE_ON_FAILURE : ChannelFutureListener.CLOSE);
     }
 }

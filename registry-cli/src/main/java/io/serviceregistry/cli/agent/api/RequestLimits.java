@@ -1,0 +1,57 @@
+package io.serviceregistry.cli.agent.api;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpObjectDecoder;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import org.jspecify.annotations.Nullable;
+
+/** Aggregates the body of a request, and names the limit that a request exceeds. Netty's own responses have no body. */
+final class RequestLimits extends HttpObjectAggregator {
+    private static final int MAX_BODY_BYTES = 64 << 10; // several times the largest metadata
+
+    RequestLimits() {
+        super(MAX_BODY_BYTES);
+    }
+
+    /** Returns the error for a request that could not be decoded. */
+    static Answer unreadable(HttpMessage request) {
+        Throwable cause = request.decoderResult().cause();
+        if (cause instanceof TooLongHttpLineException) {
+            return tooLong(414, "URI_TOO_LONG", "request line", HttpObjectDecoder.DEFAULT_MAX_INITIAL_LINE_LENGTH);
+        }
+        if (cause instanceof TooLongHttpHeaderException) {
+            return tooLong(431, "HEADERS_TOO_LARGE", "header section", HttpObjectDecoder.DEFAULT_MAX_HEADER_SIZE);
+        }
+        return Answer.error(400, "MALFORMED", "expected HTTP/1.1 with a body in UTF-8");
+    }
+
+    /** Without a response here, a request that announces too large a body reaches {@link #handleOversizedMessage}. */
+    @Override
+    protected @Nullable Object newContinueResponse(HttpMessage start, int maxBytes, ChannelPipeline pipeline) {
+        return HttpUtil.getContentLength(start, -1L) > maxBytes
+                ? null
+                : super.newContinueResponse(start, maxBytes, pipeline);
+    }
+
+    /** Closes only the output, and discards the rest of the body: a reset could destroy the response before the caller reads it. */
+    @Override
+    protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized) {
+        var unused = context.writeAndFlush(
+                        tooLong(413, "BODY_TOO_LARGE", "body", MAX_BODY_BYTES).toResponse(false))
+                .addListener(sent -> {
+                    var unusedToo = context.channel() instanceof DuplexChannel socket
+                            ? socket.shutdownOutput()
+                            : context.close();
+                });
+    }
+
+    private static Answer tooLong(int status, String reason, String part, int maxBytes) {
+        return Answer.error(status, reason, "the " + part + " is too long (expected: at most " + maxBytes + " bytes)");
+    }
+}
