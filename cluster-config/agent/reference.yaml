@@ -5,7 +5,12 @@
 # half written; to deregister, write `services: []` or take the file out of the folder. An agent keeps up to 10,000 instances.
 # Whoever can write these files can run commands as the agent's user.
 #
+# Other files are named in a warning, or in a mistake if the folder has nothing else. If two files define one instance, the one that
+# was read first wins; at the start, web.yaml is read before "web - Copy.yaml".
+#
 # Values stand as they are written: ${VARIABLES} are not expanded (but by the shell of a command), and *references are refused.
+# $VARIABLE, $(VARIABLE) and YAML tags such as !env stay in force as written, but are reported: as a mistake, which fails
+# --validate, if they are in an id or are a whole word, and otherwise as a warning.
 # A key with null, or with nothing, counts as left out. Durations have whole numbers: 1500ms, 1m30s.
 
 services:
@@ -100,6 +105,7 @@ services:
 #   PUT    /v1/instances/SERVICE/ID/checks/NAME    report a ttl check: {"status": "passing", "output": "3 waiting"}
 #
 # Changes are answered with 202, also while the registry is away. The agent forgets them when it ends: register again on 404.
+# A body may have 64 KiB (else 413), the request line 4 KiB (414), and the headers 8 KiB (431).
 # What the registry then refuses, as for want of a right, shows in GET /v1/instances and in the log.
 #
 # Docker (--docker-socket): a running container with the label registry.service is registered.

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -51,7 +52,7 @@ final class AgentRun {
         DefinitionFiles files = options.config == null ? null : new DefinitionFiles(options.config);
         String token = options.apiTokenFile == null ? null : token(options.apiTokenFile);
         if (files != null && options.validate) {
-            return validate(files.definitions());
+            return validate(files.definitions(), files.warnings());
         }
         HangUp.survive(() -> say("SIGHUP changes nothing: files are read again whenever they change"));
         // Before the first lookup. Java would keep an address for 30 s and its lack for 10, while containers come and
@@ -109,6 +110,7 @@ final class AgentRun {
     private void take(DefinitionFiles files, Agent agent) {
         Definitions definitions = files.definitions();
         agent.define(Source.FILE, definitions);
+        files.warnings().forEach(warning -> say("warning: " + warning));
         say(summary(definitions));
     }
 
@@ -119,12 +121,14 @@ final class AgentRun {
                 .join();
     }
 
-    private int validate(Definitions definitions) {
+    private int validate(Definitions definitions, List<String> warnings) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("instances", definitions.instances().size());
         definitions.mistakes().forEach(json.putArray("mistakes")::add);
+        warnings.forEach(json.putArray("warnings")::add);
         session.answer(json, () -> {
+            warnings.forEach(warning -> session.terminal().notice("warning: " + Printable.of(warning)));
             definitions.mistakes().forEach(mistake -> session.terminal().notice(Printable.of(mistake)));
             session.terminal().answer(summary(definitions));
         });
@@ -153,12 +157,16 @@ final class AgentRun {
         require(options.drain.compareTo(MAX_DRAIN) <= 0, "--drain is too long (expected: at most 1h)");
     }
 
-    private static String token(Path file) {
+    private String token(Path file) {
         try {
             String token = TextFile.read(file).strip();
             require(
                     token.matches("[!-~]{16,}"),
                     "--api-token-file " + file + " (expected: one word of 16 or more ASCII characters)");
+            if (token.matches("[\"'{].*|\\w*TOKEN=[^=].*")) {
+                say("warning: --api-token-file " + file
+                        + " has quotes, JSON or an assignment: callers must send all of its text");
+            }
             return token;
         } catch (IOException e) {
             throw new CliException(ExitCode.USAGE, "USAGE", "--api-token-file cannot be read: " + e.getMessage());

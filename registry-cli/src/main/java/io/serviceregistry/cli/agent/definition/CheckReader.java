@@ -104,8 +104,7 @@ final class CheckReader {
         String text = value.literal();
         boolean isPath = text.isEmpty() || text.startsWith("/");
         if (!isPath && !text.matches("(?i)https?://[^@/?#]+([/?#].*)?")) {
-            throw Value.of(value.place(), value.key(), text.replaceFirst("//.*@", "//...@"))
-                    .wrong("a path such as /health, or a URL without user and password, which belong in headers");
+            throw value.wrong("a path such as /health, or a URL without user and password, which belong in headers");
         }
         return new Question.Http(
                 isPath ? endpoint(value, check) : target(text, value, check),
@@ -132,7 +131,9 @@ final class CheckReader {
     private static Map<String, String> headers(Value pairs) {
         Map<String, String> headers = new HashMap<>();
         for (Value header : pairs.pairs(MAX_ITEMS)) {
-            String name = Value.of(header.place(), pairs.key(), header.key()).name(DefinitionReader.MAX_NAME);
+            // Without a colon and a space, the value is part of the name. It may be a secret.
+            String written = header.key().strip().replaceFirst("(?s)([:=\\s]).+", "$1<value>");
+            String name = Value.of(header.place(), pairs.key(), written).name(DefinitionReader.MAX_NAME);
             String value = header.literal();
             if (!value.matches("[ -~]*")) { // not quoted: it may be a secret
                 throw new DefinitionException(header.place(), name + ": its value (expected: one line of ASCII)");
@@ -184,10 +185,12 @@ final class CheckReader {
 
     private Question command(Value value) {
         if (folder == null) {
-            throw value.wrong("another kind of check: only the agent's files can have commands");
+            throw new DefinitionException( // a command line may contain a password
+                    value.place(),
+                    "command: not allowed (expected: another kind of check: only the agent's files can have commands)");
         }
-        List<String> words = value.list(MAX_ITEMS).stream().map(Value::text).toList();
-        if (words.isEmpty() || words.get(0).isBlank()) {
+        List<String> words = value.list(MAX_ITEMS).stream().map(Value::typed).toList();
+        if (value.isNothing() || words.isEmpty() || words.get(0).isBlank()) {
             throw value.wrong("a program with its arguments, or a line for the shell");
         }
         return new Question.Command(value.isList() ? words : List.of("/bin/sh", "-c", value.text()), folder);

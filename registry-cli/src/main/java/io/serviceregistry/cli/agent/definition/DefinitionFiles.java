@@ -7,13 +7,13 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Blocks; for one thread at a time.
  */
 public final class DefinitionFiles {
-    private static final Pattern NAME = Pattern.compile("(?i)[^.].*\\.(ya?ml|json)");
-
     /** The text of a file, or else why there is none. */
     private record Content(String text, @Nullable String failure) {}
 
@@ -38,7 +36,9 @@ public final class DefinitionFiles {
     private final Map<Path, List<Definition>> good = new LinkedHashMap<>();
 
     private final Map<Path, String> mistakes = new TreeMap<>();
+    private final Map<Path, Doubts> doubts = new TreeMap<>();
     private Map<Path, Content> seen;
+    private List<Path> skipped = List.of();
 
     /** Reads them for the first time. */
     public DefinitionFiles(Path root) {
@@ -50,6 +50,7 @@ public final class DefinitionFiles {
     /** Reads them again; whether anything has changed. */
     public boolean look() {
         Map<Path, Content> before = seen;
+        List<Path> skippedBefore = skipped;
         seen = contents();
         List<Path> changed = Stream.concat(taken.keySet().stream(), seen.keySet().stream())
                 .distinct()
@@ -57,12 +58,27 @@ public final class DefinitionFiles {
                         && !Objects.equals(seen.get(file), taken.get(file)))
                 .toList();
         changed.forEach(file -> take(file, seen.get(file)));
-        return !changed.isEmpty();
+        return !changed.isEmpty() || !skipped.equals(skippedBefore);
     }
 
     /** What is in force, and what is wrong. */
     public Definitions definitions() {
-        return Definitions.of(good.values().stream().flatMap(List::stream).toList(), mistakes.values());
+        List<String> all = new ArrayList<>(mistakes.values());
+        doubts.values().forEach(ofFile -> all.addAll(ofFile.mistakes()));
+        if (!skipped.isEmpty() && taken.isEmpty()) {
+            all.add(FileNames.describeSkipped(root, skipped));
+        }
+        return Definitions.of(good.values().stream().flatMap(List::stream).toList(), all);
+    }
+
+    /** Returns a line for each value of doubtful meaning, and one for the files that were skipped while others were read. */
+    public List<String> warnings() {
+        List<String> all = new ArrayList<>();
+        doubts.values().forEach(ofFile -> all.addAll(ofFile.warnings()));
+        if (!skipped.isEmpty() && !taken.isEmpty()) {
+            all.add(FileNames.describeSkipped(root, skipped));
+        }
+        return all;
     }
 
     private void take(Path file, @Nullable Content content) {
@@ -70,6 +86,7 @@ public final class DefinitionFiles {
         if (content == null) {
             taken.remove(file);
             good.remove(file);
+            doubts.remove(file);
             return;
         }
         taken.put(file, content);
@@ -78,26 +95,29 @@ public final class DefinitionFiles {
             return;
         }
         try {
-            good.put(file, DefinitionReader.ofFile(file, content.text()));
+            Doubts found = new Doubts();
+            good.put(file, DefinitionReader.ofFile(file, content.text(), found));
+            doubts.put(file, found);
         } catch (DefinitionException e) {
             mistakes.put(file, e.getMessage());
         }
     }
 
     private Map<Path, Content> contents() {
-        Map<Path, Content> contents = new TreeMap<>();
-        try (Stream<Path> files =
-                Files.isRegularFile(root) ? Stream.of(root) : Files.list(root).filter(DefinitionFiles::counts)) {
-            files.forEach(file -> contents.put(file, content(file)));
+        Map<Path, Content> contents = new TreeMap<>(FileNames.ORIGINALS_FIRST);
+        if (Files.isRegularFile(root)) {
+            contents.put(root, content(root));
+            return contents;
+        }
+        try (Stream<Path> listing = Files.list(root)) {
+            List<Path> files = listing.sorted().toList();
+            files.stream().filter(FileNames::isDefinition).forEach(file -> contents.put(file, content(file)));
+            skipped = files.stream().filter(FileNames::isSkipped).toList();
         } catch (IOException | UncheckedIOException e) {
             contents.putAll(taken);
             contents.put(root, unreadable(e));
         }
         return contents;
-    }
-
-    private static boolean counts(Path file) {
-        return NAME.matcher(String.valueOf(file.getFileName())).matches();
     }
 
     private static Content content(Path file) {

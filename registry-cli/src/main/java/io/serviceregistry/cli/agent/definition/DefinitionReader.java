@@ -33,6 +33,9 @@ public final class DefinitionReader {
     /** Of one agent: as many as the client renews with one request. */
     public static final int MAX_INSTANCES = 10_000;
 
+    static final String OWN_FORMAT =
+            "services: [{service: web, endpoint: \"http://10.0.0.7:80\"}]; docs/migrate.md shows how to convert Consul's files";
+
     static final int MAX_SHORT_NAME = 64;
     private static final int MAX_URI = 2_048;
     private static final int MAX_ENDPOINTS = 16;
@@ -46,8 +49,9 @@ public final class DefinitionReader {
     private DefinitionReader() {}
 
     /** All of a file. The only way to a check that runs a command. */
-    static List<Definition> ofFile(Path file, String text) {
-        Section root = new Section(Document.ofFile(file, text));
+    static List<Definition> ofFile(Path file, String text, Doubts doubts) {
+        Section root = new Section(Document.ofFile(file, text, doubts));
+        refuseOtherFormats(root);
         List<Value> services = root.find("services")
                 .orElseThrow(() -> root.required("services").wrong("a list; for none, write services: []"))
                 .list(MAX_INSTANCES);
@@ -60,7 +64,24 @@ public final class DefinitionReader {
                 throw twice(first, definition);
             }
         }
+        services.forEach(doubts::checkEntry);
         return List.copyOf(all.values());
+    }
+
+    /** Consul has {@code service} or {@code services} at the top, and names each entry by {@code name}. */
+    private static void refuseOtherFormats(Section root) {
+        Optional<Value> entries = root.peek("services").or(() -> root.peek("service"));
+        for (Value entry : entries.map(value -> value.list(MAX_INSTANCES)).orElse(List.of())) {
+            if (!entry.isText() && !entry.isList()) {
+                Section keys = new Section(entry);
+                if (keys.peek("name").isPresent() && keys.peek("service").isEmpty()) {
+                    throw new DefinitionException(
+                            entry.place(),
+                            "has name instead of service, like a service definition of Consul (expected: " + OWN_FORMAT
+                                    + ')');
+                }
+            }
+        }
     }
 
     /**
@@ -151,7 +172,10 @@ public final class DefinitionReader {
             metadata.put(Value.of(pair.place(), pairs.key(), pair.key()).visible(MAX_LABEL), pair.text());
             bytes += pair.key().length() + pair.text().getBytes(UTF_8).length;
             if (bytes > MAX_METADATA_BYTES) {
-                throw pair.wrong("metadata of at most " + MAX_METADATA_BYTES + " bytes in all");
+                throw new DefinitionException(
+                        pair.place(),
+                        pair.key() + ": too long (expected: metadata of at most " + MAX_METADATA_BYTES
+                                + " bytes in all)");
             }
         }
         return metadata;

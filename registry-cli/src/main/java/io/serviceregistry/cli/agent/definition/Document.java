@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+import io.serviceregistry.cli.text.Redacted;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,26 +23,29 @@ public final class Document {
 
     private final JsonParser parser;
     private final IntFunction<String> placeOfLine;
+    private final Doubts doubts;
 
-    private Document(JsonParser parser, IntFunction<String> placeOfLine) {
+    private Document(JsonParser parser, IntFunction<String> placeOfLine, Doubts doubts) {
+        this.doubts = doubts;
         this.parser = parser;
         this.placeOfLine = placeOfLine;
     }
 
     /** JSON that stands in no file. */
     public static Value json(String place, String text) {
-        return read(JSON, text, line -> place);
+        return read(JSON, text, line -> place, new Doubts());
     }
 
     /** YAML would do for JSON too, but for its tabs. */
-    static Value ofFile(Path file, String text) {
+    static Value ofFile(Path file, String text, Doubts doubts) {
         boolean json = file.toString().toLowerCase(Locale.ROOT).endsWith(".json");
-        return read(json ? JSON : YAML, text, line -> file + ":" + line);
+        return read(json ? JSON : YAML, text, line -> file + ":" + line, doubts);
     }
 
-    private static Value read(JsonFactory format, String text, IntFunction<String> placeOfLine) {
+    private static Value read(JsonFactory format, String text, IntFunction<String> placeOfLine, Doubts doubts) {
         try (JsonParser parser = format.createParser(text)) {
-            return new Document(parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION), placeOfLine).root();
+            return new Document(parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION), placeOfLine, doubts)
+                    .root();
         } catch (JsonProcessingException e) {
             // Jackson's place is that of the last good token, and its message quotes lines, which may hold secrets.
             if (e.getCause() instanceof MarkedYAMLException yaml) {
@@ -49,7 +53,10 @@ public final class Document {
                         placeOfLine.apply(yaml.getProblemMark().getLine() + 1), yaml.getProblem());
             }
             int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
-            throw new DefinitionException(placeOfLine.apply(line), e.getOriginalMessage());
+            throw new DefinitionException(
+                    placeOfLine.apply(line),
+                    Redacted.message(e.getOriginalMessage())
+                            .replaceFirst("(?s)^Unrecognized token '.*?':", "Text without quotes:"));
         } catch (IOException e) {
             throw new DefinitionException(placeOfLine.apply(1), e.toString());
         }
@@ -92,8 +99,11 @@ public final class Document {
             }
             return new Value(place, name, Value.Shape.LIST, "", parts);
         }
+        if (parser instanceof YAMLParser yaml && yaml.getTypeId() != null) {
+            doubts.checkTag(place, name, yaml.getTypeId());
+        }
         return parser.hasToken(JsonToken.VALUE_NULL)
-                ? new Value(place, name, Value.Shape.NOTHING, "", parts)
+                ? new Value(place, name, Value.Shape.NOTHING, parser.getText(), parts)
                 : Value.of(place, name, parser.getText());
     }
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.agent.definition;
 
+import io.serviceregistry.cli.text.Redacted;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,11 +38,18 @@ public final class Section {
         return Optional.ofNullable(values.get(key));
     }
 
+    /** Returns a value without accepting its key. */
+    Optional<Value> peek(String key) {
+        return Optional.ofNullable(values.get(key));
+    }
+
     /** A value that must be there. */
     public Value required(String key) {
         return findWritten(key)
                 .orElseThrow(() -> new DefinitionException(
-                        whole.place(), "the key " + key + " is missing among " + values.keySet()));
+                        whole.place(),
+                        "the key " + key + " is missing among "
+                                + values.keySet().stream().map(Redacted::key).toList()));
     }
 
     /** A list whose key may be in the singular or the plural. */
@@ -63,7 +71,7 @@ public final class Section {
             if (!asked.contains(key)) {
                 throw new DefinitionException(
                         value.place(),
-                        "unknown key '" + value.key() + "' (expected: " + String.join(", ", asked) + ')');
+                        "unknown key '" + Redacted.key(value.key()) + "' (expected: " + String.join(", ", asked) + ')');
             }
         });
     }

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.agent.definition;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.cli.text.Redacted;
 import io.serviceregistry.client.CheckStatus;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class Value {
     private final String text;
     private final List<Value> parts;
 
+    /** The text of {@link Shape#NOTHING} is its spelling, such as {@code ~}. */
     Value(String place, String key, Shape shape, String text, List<Value> parts) {
         this.place = place;
         this.key = key;
@@ -79,7 +81,17 @@ public final class Value {
         if (!UTF_8.newEncoder().canEncode(text)) {
             throw wrong("text without half a surrogate pair");
         }
-        return text;
+        return isNothing() ? "" : text;
+    }
+
+    /** Like {@link #text}, but a null keeps its spelling. */
+    String typed() {
+        return isNothing() ? text : text();
+    }
+
+    /** Returns the items of a list or the values of a mapping. */
+    List<Value> parts() {
+        return parts;
     }
 
     /** A name by the registry's rule. */
@@ -151,6 +163,9 @@ public final class Value {
     }
 
     List<Value> pairs(int max) {
+        if (shape == Shape.TEXT) { // may be a header with a token, or a file that is no definition at all
+            throw new DefinitionException(place, key + ": a single value (expected: keys and values)");
+        }
         if (shape != Shape.PAIRS) {
             throw wrong("keys and values");
         }
@@ -168,10 +183,14 @@ public final class Value {
     DefinitionException wrong(String expected) {
         String found = switch (shape) {
             case NOTHING -> "nothing";
-            case TEXT -> "'" + (text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "..." : text) + "'";
+            case TEXT -> "'" + shortened(Redacted.of(text)) + "'";
             case LIST -> "this list";
             case PAIRS -> "these keys";
         };
         return new DefinitionException(place, key + ": " + found + " (expected: " + expected + ')');
+    }
+
+    private static String shortened(String text) {
+        return text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "..." : text;
     }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,12 @@ class DefinitionFilesTest {
         id: ${HOSTNAME} | nothing is expanded
         check: {http: '/${PATH}'} | nothing is expanded
         check: {http: /, headers: {X: '${TOKEN}'}} | nothing is expanded
+        id: web-$HOSTNAME | nothing is expanded
+        id: $(POD_NAME) | nothing is expanded
+        id: !env HOSTNAME | the YAML tag !env has no effect
+        check: {http: /, headers: {Authorization: Bearer $TOKEN}} | nothing is expanded
+        metadata: {version: '${VERSION}'} | nothing is expanded
+        check: {command: ~} | a program
         tags: a,b | a list in brackets
         check: {command: []} | a program
         check: {alias: {service: web}} | waits for itself
@@ -157,6 +164,100 @@ class DefinitionFilesTest {
 
         write("web.yaml", WEB + "  weight: 7");
         assertThat(settled(files).mistakes()).singleElement().asString().contains("already defined by " + original);
+    }
+
+    @Test
+    void aCopyDoesNotWinAtTheStart() throws IOException {
+        for (String name : List.of("web - Copy.yaml", "Copy of web.yaml", "web-2.yaml", "web.1.yaml")) {
+            write(name, WEB + "  weight: 7");
+        }
+        Path original = write("web.yaml", WEB);
+
+        assertThat(new DefinitionFiles(folder).definitions().mistakes())
+                .hasSize(4)
+                .allSatisfy(mistake -> assertThat(mistake).contains("already defined by " + original));
+    }
+
+    @Test
+    void skippedFilesAreAMistakeIfNothingElseIsReadAndAWarningOtherwise() throws IOException {
+        for (String name : List.of("web.hcl", "web.conf", "web.yaml.txt", "README", "check.sh", "a.yaml.bak", ".a")) {
+            write(name, WEB);
+        }
+        String skipped = "skipped web.conf, web.hcl, web.yaml.txt (expected: *.yaml";
+        DefinitionFiles files = new DefinitionFiles(folder);
+        assertThat(files.definitions().mistakes()).singleElement().asString().contains(skipped, "docs/migrate.md");
+
+        write("web.yaml", WEB);
+        assertThat(settled(files).mistakes()).isEmpty();
+        assertThat(files.warnings()).singleElement().asString().contains(skipped);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"service\": {\"name\": \"web\"}}", "{\"Services\": [{\"Name\": \"web\"}]}"})
+    void aServiceFileOfConsulIsRecognized(String json) throws IOException {
+        assertThat(new DefinitionFiles(write("web.json", json)).definitions().mistakes())
+                .singleElement()
+                .asString()
+                .contains("service definition of Consul", "docs/migrate.md");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        tag: a,b | is read as one tag
+        id: web-$host | nothing is expanded
+        check: {http: /$STAGE/health} | nothing is expanded
+        check: {command: [ls, ~]} | no shell expands
+        metadata: {a: null} | is read as an empty text
+        """)
+    void aDoubtfulValueGetsAWarning(String line, String warning) throws IOException {
+        DefinitionFiles files = new DefinitionFiles(write("web.yaml", WEB + "  " + line));
+
+        assertThat(files.definitions().mistakes()).isEmpty();
+        assertThat(files.warnings()).singleElement().asString().contains("web.yaml:4: ", warning);
+    }
+
+    @Test
+    void dollarSignsThatAreNoVariablesGetNoMessage() throws IOException {
+        DefinitionFiles files = new DefinitionFiles(write("web.yaml", WEB + """
+                  metadata: {price: $5, hash: $2a$10$N9qo8, pattern: ^a$, version: !!str 1}
+                  tags: ["a=b,c"]
+                  checks: [{http: /$metadata}, {command: test -d $HOME}, {command: [sh, -c, test -d $HOME]}]
+                """));
+
+        assertThat(files.definitions().mistakes()).isEmpty();
+        assertThat(files.warnings()).isEmpty();
+    }
+
+    @Test
+    void valuesThatEarlierReleasesAcceptedStayInForceAsTyped() throws IOException {
+        Path file = write("web.yaml", WEB + "  id: web-$HOSTNAME\n  check: {command: [ls, ~, null]}");
+
+        assertThat(new DefinitionFiles(file).definitions().instances().values())
+                .singleElement()
+                .satisfies(web -> {
+                    assertThat(web.key().toString()).endsWith("web-$HOSTNAME");
+                    assertThat(web.checks().get(0).question())
+                            .isEqualTo(new Question.Command(List.of("ls", "~", "null"), folder));
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "check: {tcp: 'redis://:SECRET@db: 1'}",
+                "check: {http: 'web/health?token=SECRET'}",
+                "check: {http: /, headers: 'Authorization: Bearer SECRET'}",
+                "check: {http: /, headers: {Authorization:Bearer SECRET}}",
+                "check: {http: /, Authorization:SECRET}"
+            })
+    void noMistakePrintsASecret(String line) throws IOException {
+        write("web.yaml", WEB + "  " + line);
+        write("token.yaml", "SECRET");
+        write("web.json", "{\"services\": SECRET}");
+
+        assertThat(new DefinitionFiles(folder).definitions().mistakes())
+                .hasSize(3)
+                .noneMatch(mistake -> mistake.contains("SECRET"));
     }
 
     private static Definitions settled(DefinitionFiles files) {

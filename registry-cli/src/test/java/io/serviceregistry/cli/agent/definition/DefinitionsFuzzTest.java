@@ -34,7 +34,7 @@ class DefinitionsFuzzTest {
                 getClass(),
                 YAML,
                 DefinitionException.class,
-                text -> DefinitionReader.ofFile(Path.of("web.yaml"), text));
+                text -> DefinitionReader.ofFile(Path.of("web.yaml"), text, new Doubts()));
     }
 
     @Test
@@ -43,6 +43,6 @@ class DefinitionsFuzzTest {
                 getClass(),
                 JSON,
                 DefinitionException.class,
-                text -> DefinitionReader.ofFile(Path.of("web.json"), text));
+                text -> DefinitionReader.ofFile(Path.of("web.json"), text, new Doubts()));
     }
 }

@@ -1,0 +1,55 @@
+package io.serviceregistry.cli.agent.definition;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Decides by their names which files of a folder are read, in which order, and which of the others are worth a message. */
+final class FileNames {
+    private static final Pattern DEFINITION = Pattern.compile("(?i)[^.].*\\.(ya?ml|json)");
+
+    /** Hidden files, backups, disabled files, notes, and what the commands of checks use. */
+    private static final Pattern EXPECTED = Pattern.compile(
+            "(?i)[.#].*|readme.*|.*~|.*\\.(bak|old|orig|sw.|tmp|dpkg-\\w+|rpm\\w+|disabled|off|example|sample|md|log|sh|py|pem|crt|key|jks)");
+
+    private static final Pattern COPY =
+            Pattern.compile("(?i)(?<![a-z])(copy|kopie|copie|copia|old|bak|backup|orig)(?![a-z])|\\(\\d+\\)");
+    private static final int MAX_NAMED = 10;
+
+    /** An original sorts before its copies: {@code web.yaml} before {@code web - Copy.yaml}, {@code web-2.yaml} and {@code old-web.yaml}. */
+    static final Comparator<Path> ORIGINALS_FIRST = Comparator.<Path, Boolean>comparing(
+                    file -> COPY.matcher(name(file)).find())
+            .thenComparing(file -> name(file).replaceFirst("\\.[^.]*$", ""))
+            .thenComparing(Comparator.naturalOrder());
+
+    private FileNames() {}
+
+    static boolean isDefinition(Path file) {
+        return DEFINITION.matcher(name(file)).matches();
+    }
+
+    /** Returns true for a file that is not read although its author may expect that. */
+    static boolean isSkipped(Path file) {
+        String name = name(file);
+        if (isDefinition(file) || EXPECTED.matcher(name).matches()) {
+            return false;
+        }
+        // Every file of a Windows mount is executable, so only one without an extension counts as a program.
+        return Files.isRegularFile(file) && (name.contains(".") || !Files.isExecutable(file));
+    }
+
+    static String describeSkipped(Path folder, List<Path> files) {
+        boolean hcl = files.stream().anyMatch(file -> name(file).matches("(?i).*\\.hcl"));
+        return folder + ": skipped "
+                + files.stream().limit(MAX_NAMED).map(FileNames::name).collect(Collectors.joining(", "))
+                + (files.size() > MAX_NAMED ? " and " + (files.size() - MAX_NAMED) + " more" : "")
+                + " (expected: *.yaml, *.yml or *.json" + (hcl ? " with " + DefinitionReader.OWN_FORMAT : "") + ')';
+    }
+
+    private static String name(Path file) {
+        return String.valueOf(file.getFileName());
+    }
+}
