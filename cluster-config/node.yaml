@@ -202,13 +202,13 @@ eureka:
 #    An instance of another door has its host as its node.
 #  - A TTL check is the lease. HTTP, TCP and gRPC checks are run by the cluster; localhost in them means the caller's address.
 #  - Refused with 400: a second TTL check, checks of nodes, scripts and other kinds, Body, TLSServerName, FailuresBeforeWarning,
-#    and "matches" in a filter. A TTL above 24h and Meta above 8 KiB too. ?near orders nothing.
+#    and "matches" in a filter. A TTL above 24h and a registration above 64 KiB too. ?near orders nothing.
 #  - A TTL and an Interval are at least 1s, a Timeout at most 60s, DeregisterCriticalServiceAfter between 1m and 7 days.
 #  - Maintenance is the status OUT_OF_SERVICE, Meta.zone the zone, Meta.secure=true means https, and a weight of 1 is 100 here.
 #  - Ending maintenance also lifts an operator's override of the instance if the caller may operate, as everybody may in an open
 #    registry. Otherwise the answer is 200 too, and the override stays.
-#  - Weights.Warning counts here and in DNS. Other doors see a service without a Port at 80 or 443, and only tags of visible ASCII
-#    without spaces.
+#  - Weights.Warning counts here and in DNS. Other doors see a service without a Port at 80 or 443, only tags of visible ASCII
+#    without spaces, and 8 KiB of Meta.
 #  - Orders and orders are two services. A query ignores letter case only if no service has its very name; rights never do.
 #  - Reads of KV get 404, which clients take for a missing key; writes get 400.
 #  - A closed registry refuses Consul's former tokens. To a caller without a token, status/leader names the node that he has asked.

@@ -27,7 +27,7 @@ record Call(
         Document.Node node,
         String route,
         String name) {
-    /** Twice of all that an instance can hold. A registration may wait for a leader with it. */
+    /** As much as the origin of an instance can hold. A registration may wait for a leader with it. */
     private static final int MAX_BODY_BYTES = 64 << 10;
 
     Call {

@@ -55,7 +55,7 @@ record Catalog(String namespace, CatalogView view, Lookups lookups, Marks marks)
     }
 
     ServiceKey key(String service) {
-        return new ServiceKey(namespace, service);
+        return new ServiceKey(namespace, ServiceNames.toRegistry(service));
     }
 
     /** 0 when there is no service of just this name. */
@@ -66,7 +66,7 @@ record Catalog(String namespace, CatalogView view, Lookups lookups, Marks marks)
     /** Consul finds a service in any letter case. Here case matters, so a service of the very name goes first. */
     Set<String> meantBy(String service) {
         return modifiedRevision(service) != 0
-                ? Set.of(service)
+                ? Set.of(ServiceNames.toConsul(ServiceNames.toRegistry(service)))
                 : lookups.spellings().of(service.toLowerCase(Locale.ROOT));
     }
 

@@ -156,11 +156,9 @@ record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
 
     /** A name that no service can have finds nothing, and must not come into the notes on missing rights. */
     private Need need(Verb verb, Call call) {
+        String service = ServiceNames.toRegistry(call.name());
         return Need.of(
-                verb,
-                call.name().matches("[\\w.-]{1,255}")
-                        ? new Scope(namespace, call.name())
-                        : Scope.somethingIn(namespace));
+                verb, service.matches("[\\w.-]{1,255}") ? new Scope(namespace, service) : Scope.somethingIn(namespace));
     }
 
     private static Map<String, Set<String>> names(Seen seen) {

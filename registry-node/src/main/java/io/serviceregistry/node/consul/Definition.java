@@ -79,7 +79,7 @@ record Definition(
                 "DisableRedirects",
                 "Token",
                 "ServiceID");
-        Registration.requireFitForAPath(definition.label.id());
+        Registration.requireFitForAPath("ID", definition.label.id());
         return definition;
     }
 

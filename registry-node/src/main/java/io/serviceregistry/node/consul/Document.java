@@ -1,5 +1,6 @@
 package io.serviceregistry.node.consul;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -10,6 +11,7 @@ import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.service.EndpointUri;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -17,13 +19,24 @@ import java.util.Optional;
  * format: add, never rename.
  *
  * @param copied true when the bridge has brought the instance
+ * @param extraMeta the entries of {@code Meta} that exceed the metadata of an instance
  */
-record Document(Node node, Service service, List<Label> checks, Maintenance maintenance, boolean copied) {
+record Document(
+        Node node,
+        Service service,
+        List<Label> checks,
+        Maintenance maintenance,
+        boolean copied,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> extraMeta) {
     static final String DOOR = "consul";
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
+
+    Document {
+        extraMeta = Objects.requireNonNullElse(extraMeta, Map.of()); // absent in the JSON
+    }
 
     /** A node in Consul's sense: a host of services, within which their ids are unique. */
     record Node(String name, String address, Map<String, String> meta) {}
@@ -39,7 +52,9 @@ record Document(Node node, Service service, List<Label> checks, Maintenance main
             boolean tagOverride,
             Map<String, Address> taggedAddresses) {
         String host(Node node) {
-            return address.isEmpty() ? node.address() : address;
+            return address.isEmpty()
+                    ? node.address()
+                    : ServiceAddress.of(address).host();
         }
     }
 
@@ -91,7 +106,8 @@ record Document(Node node, Service service, List<Label> checks, Maintenance main
                         Map.of()),
                 List.of(),
                 Maintenance.NONE,
-                false);
+                false,
+                Map.of());
     }
 
     Origin toOrigin() {
@@ -99,7 +115,7 @@ record Document(Node node, Service service, List<Label> checks, Maintenance main
     }
 
     Document with(Maintenance other) {
-        return new Document(node, service, checks, other, copied);
+        return new Document(node, service, checks, other, copied, extraMeta);
     }
 
     /** Where the service is called. */

@@ -19,9 +19,9 @@ record Export(Place place, ObjectNode body) {
     static final String MARK = "registry-bridge";
 
     // Consul refuses a service for metadata beyond these.
-    private static final Pattern META_KEY = Pattern.compile("(?!consul-)[\\w-]{1,128}");
+    static final Pattern META_KEY = Pattern.compile("(?!consul-)[\\w-]{1,128}");
     private static final int MAX_META_VALUE_BYTES = 512;
-    private static final int MAX_META = 64;
+    static final int MAX_META = 64;
 
     /** Where a copy is. */
     record Place(String node, String id) {}
@@ -31,8 +31,10 @@ record Export(Place place, ObjectNode body) {
                 (ownNode(clusterId) + '-' + listing.node()).toLowerCase(Locale.ROOT),
                 listing.isOfThisDoor() ? listing.id() : listing.name() + ':' + listing.id());
         String host = listing.document().host();
-        ObjectNode service =
-                Shapes.definition(catalog, listing).put("ID", place.id()).put("Address", host);
+        String address = listing.document().service().address();
+        ObjectNode service = Shapes.definition(catalog, listing)
+                .put("ID", place.id())
+                .put("Address", address.isEmpty() ? host : address);
         ObjectNode meta = service.putObject("Meta");
         listing.meta().entrySet().stream()
                 .filter(pair -> META_KEY.matcher(pair.getKey()).matches()

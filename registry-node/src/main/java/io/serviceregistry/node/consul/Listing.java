@@ -42,8 +42,9 @@ record Listing(InstanceView view, Document document) {
         return view.instance().leaseId();
     }
 
+    /** The name of the service as Consul's clients write it. */
     String name() {
-        return key().service().service();
+        return ServiceNames.toConsul(key().service().service());
     }
 
     String node() {
@@ -65,9 +66,16 @@ record Listing(InstanceView view, Document document) {
         }
     }
 
+    /** The metadata of the instance, with the entries that did not fit into it. */
+    SortedMap<String, String> registeredMeta() {
+        SortedMap<String, String> meta = new TreeMap<>(document.extraMeta());
+        meta.putAll(spec().metadata());
+        return meta;
+    }
+
     /** Spring reads the zone and the scheme from here. */
     SortedMap<String, String> meta() {
-        SortedMap<String, String> meta = new TreeMap<>(spec().metadata());
+        SortedMap<String, String> meta = registeredMeta();
         if (!spec().zone().isEmpty()) {
             meta.putIfAbsent("zone", spec().zone());
         }

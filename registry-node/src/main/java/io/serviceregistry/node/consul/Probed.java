@@ -6,9 +6,11 @@ import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.service.EndpointUri;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP, TCP or gRPC check as the cluster runs it.
@@ -24,7 +26,15 @@ record Probed(String target, Probe probe) {
     private static final long MIN_TIMEOUT_MILLIS = 10;
     private static final long MAX_TIMEOUT_MILLIS = 60_000;
 
-    private static final Pattern TARGET = Pattern.compile("(?i)((?:https?|tcp|grpcs?)://[^/?#@]+)([/?][^#]*)?(?:#.*)?");
+    private static final Pattern TARGET =
+            Pattern.compile("(?i)(https?|tcp|grpcs?)://(?:([^/?#]*)@)?([^/?#@]+)([^?#]*)([^#]*)(?:#.*)?");
+    private static final Pattern NOT_IN_A_PATH = Pattern.compile("[^\\w.~!$&'()*+,;=:@/%-]+|%(?!\\p{XDigit}{2})");
+    private static final Pattern NOT_IN_A_QUERY =
+            Pattern.compile("[^\\w.~!$&'()*+,;=:@/?\\[\\]%-]+|%(?!\\p{XDigit}{2})");
+
+    /** Go's client sets these itself, whatever the check says. */
+    private static final Set<String> FRAMING = Set.of("connection", "content-length", "transfer-encoding", "trailer");
+
     private static final Pattern OWN_HOST = Pattern.compile("localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|[0:]+:1?");
 
     /** {@code agent} is the address of the caller: where an agent would stand, and so what {@code localhost} means. */
@@ -35,23 +45,43 @@ record Probed(String target, Probe probe) {
             case TCP -> "tcp://";
             case GRPC -> check.flag("GRPCUseTLS") ? "grpcs://" : "grpc://";
         };
-        Matcher url = TARGET.matcher((scheme + check.text(type).strip()).replace("://:", "://localhost:"));
-        if (!url.matches() || !EndpointUri.isValid(url.group(1))) {
-            throw Refusal.invalid("Invalid check: " + kind + " must be "
-                    + (scheme.isEmpty() ? "a URL; credentials belong into Header" : "host:port"));
+        Matcher url = TARGET.matcher(
+                (scheme + check.text(type).strip()).replaceFirst("^(\\w+://):(?=[0-9]+([/?#]|$))", "$1localhost:"));
+        String server = url.matches() ? url.group(1) + "://" + url.group(3) : "";
+        if (!EndpointUri.isValid(server) || (kind != Probe.Kind.HTTP && url.group(2) != null)) {
+            throw Refusal.invalid("Invalid check: " + kind + " must be " + (scheme.isEmpty() ? "a URL" : "host:port"));
         }
-        EndpointUri at = EndpointUri.of(url.group(1));
+        EndpointUri at = EndpointUri.of(server);
         String host = OWN_HOST.matcher(at.host()).matches()
                         && !OWN_HOST.matcher(agent).matches()
                 ? agent
                 : at.host();
-        String path = Objects.requireNonNullElse(url.group(2), "").replaceFirst("^/", "");
+        String path = kind == Probe.Kind.HTTP
+                ? pathAndQuery(url.group(4), url.group(5))
+                : (url.group(4) + url.group(5)).replaceFirst("^/", "");
         return new Probed(
                 at.scheme() + "://" + new Address(host, at.port()),
-                probe(kind, kind == Probe.Kind.HTTP ? '/' + path : path, check));
+                probe(kind, path, headers(check, url.group(2)), check));
     }
 
-    private static Probe probe(Probe.Kind kind, String path, Fields check) {
+    /** As in a URL, a path that starts with two slashes gets the prefix {@code /.}, which is not sent. */
+    private static String pathAndQuery(String path, String query) {
+        String absolute = path.isEmpty() ? "/" : path.replaceFirst("^//", "/.//");
+        return Registration.encoded(NOT_IN_A_PATH, absolute) + Registration.encoded(NOT_IN_A_QUERY, query);
+    }
+
+    /** Credentials of the URL become a header, whose value is hidden from readers. */
+    private static SortedMap<String, String> headers(Fields check, @Nullable String userInfo) {
+        SortedMap<String, String> headers =
+                check.map("Header", (name, values) -> String.join(", ", Fields.list(name, values, Fields::text)));
+        headers.keySet().removeIf(name -> FRAMING.contains(name.toLowerCase(Locale.ROOT)));
+        if (userInfo != null && headers.keySet().stream().noneMatch("Authorization"::equalsIgnoreCase)) {
+            headers.put("Authorization", HttpQuestion.basicAuthorization(userInfo));
+        }
+        return headers;
+    }
+
+    private static Probe probe(Probe.Kind kind, String path, SortedMap<String, String> headers, Fields check) {
         if (check.millis("Interval") == 0) {
             throw Refusal.invalid("Invalid check: Interval must be > 0 for HTTP, TCP or gRPC checks");
         }
@@ -67,7 +97,7 @@ record Probed(String target, Probe probe) {
                 "",
                 path,
                 check.text("Method").toUpperCase(Locale.ROOT),
-                check.map("Header", (name, values) -> String.join(", ", Fields.list(name, values, Fields::text))),
+                headers,
                 kind == Probe.Kind.HTTP && check.flag("DisableRedirects") ? HttpQuestion.SUCCESSFUL : List.of(),
                 "",
                 kind != Probe.Kind.TCP && check.flag("TLSSkipVerify"),

@@ -11,7 +11,6 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.core.access.Need;
-import io.serviceregistry.node.core.access.Rule;
 import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.node.service.DeniedException;
@@ -104,7 +103,7 @@ final class Queries {
                 .add("X-Consul-KnownLeader", Boolean.toString(knowsLeader.getAsBoolean()))
                 .addLong("X-Consul-LastContact", seen.from().ageMillis().orElse(0))
                 .add("X-Consul-Effective-Consistency", seen.from().ageMillis().isPresent() ? "stale" : confirmed);
-        if (topic.kind() != Topic.Kind.SERVICE && !seen.mayDiscover(Rule.ALL)) {
+        if (topic.kind() != Topic.Kind.SERVICE && !seen.mayDiscoverAll()) {
             headers.add("X-Consul-Results-Filtered-By-ACLs", "true");
         }
         return call.has("cached") ? headers.add("X-Cache", "MISS") : headers;

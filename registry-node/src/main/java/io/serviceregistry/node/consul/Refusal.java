@@ -61,7 +61,7 @@ final class Refusal extends RuntimeException {
         if (cause instanceof InvalidFieldException wrong) {
             String path = wrong.field().replaceFirst("^instance\\.", "");
             if (path.equals("origin.document") && wrong.rule().endsWith(" bytes")) {
-                return invalid("Invalid service: Tags, TaggedAddresses and the names and Notes of checks exceed "
+                return invalid("Invalid service: Tags, Meta, TaggedAddresses and the names and Notes of checks exceed "
                         + Origin.MAX_DOCUMENT_BYTES + " bytes in all");
             }
             for (Map.Entry<String, String> field : FIELDS.entrySet()) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -47,7 +48,7 @@ record Registration(
             checks.add(Definition.read(check, id, "Service '" + bare.name + "' check", node.address(), false));
         }
         body.requireAllRead("Token");
-        requireFitForAPath(bare.service.id());
+        requireFitForAPath("ID", bare.service.id());
         return bare.with(checks);
     }
 
@@ -56,6 +57,7 @@ record Registration(
         if (name.isEmpty()) {
             throw Refusal.invalid("Missing service name");
         }
+        requireFitForAPath("Name", name);
         if (Stream.of("Kind", "Connect", "Proxy").anyMatch(body::has)
                 || body.object("Connect").names("SidecarService")) {
             throw Refusal.invalid("Connect is not served by this registry");
@@ -63,7 +65,7 @@ record Registration(
         Fields weights = body.object("Weights");
         Document.Service service = new Document.Service(
                 body.text("ID", name),
-                host("service", body.text("Address")),
+                serviceAddress(body.text("Address")),
                 body.number("Port", 0),
                 body.texts("Tags"),
                 Math.max(1, weights.number("Passing", 1)),
@@ -84,18 +86,18 @@ record Registration(
                 document.node(),
                 listing.name(),
                 document.service(),
-                listing.spec().metadata(),
+                listing.registeredMeta(),
                 Definition.of(listing),
                 listing.maintenance());
     }
 
     /**
-     * A path loses a slash at its end and blanks around a name, and cannot contain a control character, so such an id could never be
-     * renewed or removed.
+     * A path loses a slash at its end and blanks around a name, and cannot contain a control character, so such a name or id could
+     * never be requested.
      */
-    static void requireFitForAPath(String id) {
-        if (id.endsWith("/") || !id.equals(id.strip()) || id.chars().anyMatch(Character::isISOControl)) {
-            throw Refusal.invalid("Invalid ID: " + Quoted.of(id)
+    static void requireFitForAPath(String field, String id) {
+        if (id.endsWith("/") || !id.equals(id.strip()) || id.chars().anyMatch(Character::isISOControl) || !UTF_8.newEncoder().canEncode(id)) {
+            throw Refusal.invalid("Invalid " + field + ": " + Quoted.of(id)
                     + " (expected: no slash at its end, no blanks around it, no control characters)");
         }
     }
@@ -107,6 +109,13 @@ record Registration(
                 .toList();
     }
 
+    /** Consul's clients get a port, scheme or path back as it was registered; other protocols get the endpoint that it means. */
+    private static String serviceAddress(String given) {
+        String address = given.strip();
+        String host = host("service", ServiceAddress.of(address).host());
+        return address.equals('[' + host + ']') ? host : address;
+    }
+
     /** Of a {@code service} or a {@code node}, without brackets. */
     static String host(String of, String address) {
         String host = address.strip().replaceFirst("^\\[(.*)]$", "$1");
@@ -114,7 +123,7 @@ record Registration(
                 || !HOST.matcher(host).matches()
                 || WITH_PORT.matcher(host).matches()) {
             throw Refusal.invalid("Invalid " + of + " address: " + Quoted.of(address)
-                    + " (expected: the name or IP address of one host; a port goes into Port)");
+                    + " (expected: the name or IP address of one host)");
         }
         return host;
     }
@@ -144,13 +153,19 @@ record Registration(
     }
 
     InstanceKey key(String namespace) {
-        return InstanceKey.of(namespace, name, encoded(node.name()).replace("/", "%2F") + '/' + encoded(service.id()));
+        return InstanceKey.of(
+                namespace,
+                ServiceNames.toRegistry(name),
+                encoded(node.name()).replace("/", "%2F") + '/' + encoded(service.id()));
     }
 
-    /** Tags that do not fit an instance, such as the rules of fabio and Traefik, are seen through this door alone. */
+    /** Tags and metadata that do not fit an instance, such as the rules of fabio and Traefik, are visible to Consul's clients only. */
     InstanceDraft toDraft(String namespace, boolean copied) {
+        Map<String, String> extraMeta = extraMeta();
+        Map<String, String> metadata = new TreeMap<>(meta);
+        metadata.keySet().removeAll(extraMeta.keySet());
         Document document = new Document(
-                node, service, checks.stream().map(Definition::label).toList(), maintenance, copied);
+                node, service, checks.stream().map(Definition::label).toList(), maintenance, copied, extraMeta);
         if (document.checks().stream().map(Document.Label::id).distinct().count() < checks.size()) {
             throw Refusal.invalid("Invalid check: two checks have one CheckID");
         }
@@ -169,7 +184,7 @@ record Registration(
         return new InstanceDraft(
                 key(namespace),
                 endpoints,
-                meta,
+                metadata,
                 Fitting.tags(service.tags().stream()),
                 Fitting.zone(zone),
                 Weights.inTheRegistry(service.passing()),
@@ -179,16 +194,29 @@ record Registration(
                 document.toOrigin());
     }
 
+    /** Only entries that Consul accepts are set aside. The rules of instances reject any others that do not fit. */
+    private Map<String, String> extraMeta() {
+        Map<String, String> extra = new TreeMap<>(meta);
+        extra.keySet().removeAll(Fitting.metadata(new TreeMap<>(meta)).keySet());
+        extra.keySet()
+                .removeIf(key -> meta.size() > Export.MAX_META
+                        || !Export.META_KEY.matcher(key).matches());
+        return extra;
+    }
+
     /** Consul knows no schemes. A service without a port has that of the scheme, so that other doors have its host. */
     private String primary(String host) {
-        boolean secure = Boolean.parseBoolean(meta.get("secure"));
-        int usualPort = secure ? 443 : 80;
-        String at = "://" + new Address(host, service.port() == 0 ? usualPort : service.port());
+        ServiceAddress given = ServiceAddress.of(service.address());
+        String usualScheme = Boolean.parseBoolean(meta.get("secure")) ? "https" : "http";
+        String scheme = given.scheme().isEmpty() ? usualScheme : given.scheme();
+        int usualPort = scheme.equals("https") ? 443 : 80;
+        int port = given.port() == 0 ? service.port() : given.port();
+        String at = "://" + new Address(host, port == 0 ? usualPort : port);
         return checks.stream()
                 .map(Definition::target)
                 .filter(target -> target.startsWith("grpc") && target.endsWith(at))
                 .findFirst()
-                .orElse((secure ? "https" : "http") + at);
+                .orElse(scheme + at);
     }
 
     /** A lapsed instance stays unless its owner says otherwise: Spring Cloud Consul 5 never registers a second time. */
@@ -214,8 +242,12 @@ record Registration(
     }
 
     private static String encoded(String text) {
-        return NOT_OF_AN_ID
-                .matcher(text)
+        return encoded(NOT_OF_AN_ID, text);
+    }
+
+    /** Percent-encodes the matches of a pattern. */
+    static String encoded(Pattern unsafe, String text) {
+        return unsafe.matcher(text)
                 .replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20"));
     }
 }

@@ -1,9 +1,12 @@
 package io.serviceregistry.node.consul;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.config.Quoted;
 import io.serviceregistry.node.core.model.CheckStatus;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,8 +36,8 @@ record RemoteCatalog(
                 new RemoteCatalog(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), new HashSet<>());
         for (Map.Entry<String, JsonNode> service : names.properties()) {
             String name = service.getKey();
-            if (!name.matches("(?!\\.+$)[\\w.-]+")) {
-                catalog.unreadable.add(Quoted.of(name) + " is no name of a service here");
+            if (name.matches("(?s)(.*/)?\\.{0,2}(/.*)?")) { // Consul would redirect its path
+                catalog.unreadable.add(Quoted.of(name) + " cannot be requested from Consul");
             } else if (!name.equals(CatalogQueries.CONSUL)) {
                 catalog.addService(agent, name, clusterId);
             }
@@ -44,7 +47,9 @@ record RemoteCatalog(
 
     private void addService(RemoteAgent agent, String name, String clusterId) throws IOException {
         try {
-            JsonNode entries = agent.get("health/service/" + name).json();
+            JsonNode entries = agent.get(
+                            "health/service/" + URLEncoder.encode(name, UTF_8).replace("+", "%20"))
+                    .json();
             if (!entries.isArray()) {
                 throw Refusal.invalid("its instances are no list");
             }

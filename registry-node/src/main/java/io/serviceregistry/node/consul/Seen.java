@@ -2,7 +2,9 @@ package io.serviceregistry.node.consul;
 
 import io.serviceregistry.node.config.Quoted;
 import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.Rule;
 import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.service.ReadView;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +14,10 @@ import java.util.stream.Stream;
 record Seen(Catalog catalog, ReadView from) {
     boolean mayDiscover(String service) {
         return from.rights().show(catalog.key(service));
+    }
+
+    boolean mayDiscoverAll() {
+        return from.rights().show(new ServiceKey(catalog.namespace(), Rule.ALL));
     }
 
     boolean may(Verb verb, Listing listing) {

@@ -92,6 +92,13 @@ class ConsulRightsTest {
     }
 
     @Test
+    void aStarInANameIsNoWildcard() {
+        assertThat(agent.ask("PUT agent/service/register {'Name':'web*'}", showing("web")))
+                .startsWith("403");
+        assertThat(agent.ask("GET health/service/*", showing("some"))).startsWith("403");
+    }
+
+    @Test
     void aTokenThatIsRevokedDuringAWaitGetsNoAnswer() {
         var waiting = agent.begin("GET health/service/secret?index=2", showing("all"));
         agent.awaitWaiting(1);

@@ -1,7 +1,10 @@
 package io.serviceregistry.node.consul;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.checks.HttpQuestion;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.SetOverride;
@@ -10,17 +13,21 @@ import io.serviceregistry.node.core.model.EffectiveStatus;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.http.LooseQueries;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.rpc.TestedDoor;
 import io.serviceregistry.node.service.Action;
+import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -83,6 +90,61 @@ class ConsulWritesTest {
                         spec.zone(),
                         spec.weight()))
                 .hasToString("[127.0.0.1/a/b%20%C3%BC, https://[fd00::7]:443, [a, z], eu, 700]");
+    }
+
+    @Test
+    void anyNameIsServedAndOtherProtocolsSeeItEscaped() throws Exception {
+        List<String> names = List.of("a:b", "a/b", "a#b", "a b", "a*", "a$\uD83D\uDE00", "Büro");
+        for (String name : names) {
+            agent.register("'Name':'" + name + "'");
+            String path =
+                    URLEncoder.encode(name.toUpperCase(Locale.ROOT), UTF_8).replace("+", "%20");
+            assertThat(agent.all("ServiceName", "catalog/service/" + path)).containsExactly(name);
+        }
+        assertThat(agent.get("catalog/services").fieldNames()).toIterable().containsAll(names);
+        assertThat(agent.instances("a_x003A_b")).hasSize(1);
+        agent.put("agent/service/deregister/a:b");
+        assertThat(agent.instances("a_x003A_b")).isEmpty();
+
+        for (String notAnEncoding : List.of("a_x0041_", "a_xD800_")) {
+            agent.add(Agent.foreign(notAnEncoding, "i"));
+            assertThat(agent.all("ServiceName", "catalog/service/" + notAnEncoding))
+                    .containsExactly(notAnEncoding);
+        }
+    }
+
+    @Test
+    void anAddressMayHaveAPortOrBeAUrl() throws Exception {
+        for (Map.Entry<String, String> address : Map.of(
+                        "h:80", "http://h:80", "https://h/x", "https://h:81", "[fd00::7]:82", "http://[fd00::7]:82")
+                .entrySet()) {
+            agent.register("'Name':'web','Port':81,'Address':'" + address.getKey() + "'");
+            assertThat(agent.all("Address", "agent/service/web")).containsExactly(address.getKey());
+            assertThat(agent.spec("web").endpoints().get(0).uri()).isEqualTo(address.getValue());
+        }
+    }
+
+    @Test
+    void largeTagsAndMetaComeBackWholeAlsoAfterAChangeOfChecks() throws Exception {
+        ObjectNode service = Shapes.object().put("Name", "web");
+        IntStream.range(0, 40).forEach(i -> service.withArrayProperty("Tags").add(i + "t".repeat(464)));
+        IntStream.range(0, 64).forEach(i -> service.withObjectProperty("Meta").put("k" + i, "v".repeat(512)));
+        agent.put("agent/service/register " + service);
+        agent.put("agent/check/register {'Name':'c','ServiceID':'web','TTL':'9s'}");
+
+        assertThat(agent.get("agent/service/web").properties())
+                .containsAll(service.<ObjectNode>without("Name").properties());
+    }
+
+    @Test
+    void aCheckUrlMayHaveCredentialsAndUnescapedCharacters() {
+        agent.register("""
+                'Name':'web','Check':{'HTTP':'http://:p@w%3A@h//a b/[ü]?c[]=|%','Interval':'3s','Header':{'Connection':['close']}}""");
+
+        Probe probe = Objects.requireNonNull(agent.spec("web").checks().get(0).probe());
+        assertThat(HttpQuestion.get(probe.path()).path()).isEqualTo("//a%20b/%5B%C3%BC%5D?c[]=%7C%25");
+        assertThat(probe.headers()).isEqualTo(Map.of("Authorization", "Basic OnBAdzo="));
+        assertThat(agent.spec("web") + agent.ask("GET health/service/web")).doesNotContain("p@w", "OnBAdzo");
     }
 
     @Test
@@ -305,13 +367,13 @@ class ConsulWritesTest {
         REGISTER {'Name':                                     | 400 body
         REGISTER {'Name':'a','ID':'a/'}                       | 400 Invalid ID
         REGISTER []                                           | 400 Request decode failed
-        REGISTER {'Name':'a b'}                               | 400 Invalid Name
+        REGISTER {'Name':'a ','ID':'a'}                       | 400 Invalid Name
         REGISTER {'Name':'a','Meta':{'a b':'c'}}              | 400 Invalid Meta
         REGISTER {'service':{'name':'a'}}                     | 400 Missing service name: send the service itself
-        REGISTER {'Name':'a','Address':'10.0.0.1:80'}         | 400 Invalid service address
+        REGISTER {'Name':'a','Address':'0.0.0.0:80'}          | 400 Invalid service address
         REGISTER {'Name':'a','Address':'0.0.0.0'}             | 400 Invalid service address
         REGISTER {'Name':'a','Address':'[::]'}                | 400 Invalid service address
-        REGISTER {'Name':'a','Address':'h/x'}                 | 400 Invalid service address
+        REGISTER {'Name':'a','Address':'h x'}                 | 400 Invalid service address
         REGISTER {'Name':'a','Port':65536}                    | 400 Request decode failed: Port
         REGISTER {'Name':'a','Tags':[1]}                      | 400 Request decode failed: Tags
         REGISTER {'Name':'a','Tags':['\\ud800']}              | 400

@@ -20,7 +20,7 @@ class OriginRulesTest {
     @Test
     void aDocumentIsBoundedInBytesAndNeedsItsDoor() {
         assertThatThrownBy(() -> update(new Origin("eureka", FULL + 'a')))
-                .hasMessageContainingAll("origin.document", "16384 bytes");
+                .hasMessageContainingAll("origin.document", "65536 bytes");
         assertThatThrownBy(() -> update(new Origin("", "{}"))).hasMessageContaining("origin.door");
     }
 

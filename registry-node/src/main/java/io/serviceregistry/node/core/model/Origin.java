@@ -9,8 +9,8 @@ package io.serviceregistry.node.core.model;
 public record Origin(String door, String document) implements Fingerprint.Part {
     public static final Origin NONE = new Origin("", "");
 
-    /** Twice the metadata: room for what another protocol says beside it. */
-    public static final int MAX_DOCUMENT_BYTES = 16_384;
+    /** Holds the tags and metadata of a large Consul service. Checked before the log only, so every release applies it. */
+    public static final int MAX_DOCUMENT_BYTES = 65_536;
 
     @Override
     public void addTo(Fingerprint fingerprint) {

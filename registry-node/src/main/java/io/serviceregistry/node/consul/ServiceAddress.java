@@ -1,0 +1,29 @@
+package io.serviceregistry.node.consul;
+
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The parts of a service's {@code Address}. Consul does not parse the field, so some fleets put a port or a whole URL into it.
+ *
+ * @param scheme in lower case; empty if there is none
+ * @param port 0 if there is none
+ */
+record ServiceAddress(String scheme, String host, int port) {
+    private static final Pattern URL = Pattern.compile(
+            "(?:([A-Za-z][A-Za-z0-9+.-]*)://)?(?:\\[([0-9A-Fa-f:.]+)]|([\\w.~-]+))(?::([0-9]{1,5}))?(?:/[!-~]*)?");
+
+    /** Any other text, such as an IPv6 address without brackets, is taken as the host. */
+    static ServiceAddress of(String address) {
+        Matcher parts = URL.matcher(address);
+        if (!parts.matches()) {
+            return new ServiceAddress("", address, 0);
+        }
+        return new ServiceAddress(
+                Objects.requireNonNullElse(parts.group(1), "").toLowerCase(Locale.ROOT),
+                Objects.requireNonNullElse(parts.group(2), parts.group(3)),
+                parts.group(4) == null ? 0 : Integer.parseInt(parts.group(4)));
+    }
+}
