@@ -197,7 +197,7 @@ eureka:
   # ["http://user:password@eureka-1:8761/eureka", "http://user:password@eureka-2:8761/eureka"]
   peers: ""
 
-# For clients of Consul: /v1/agent, /v1/catalog, /v1/health and /v1/status. KV, sessions and Connect are not served.
+# For clients of Consul: /v1/agent, /v1/catalog, /v1/health and /v1/status. Connect is not served.
 #  - An instance has the id NODE/ID. NODE is the caller's address, the header X-Registry-Node, or NAME of the prefix /_node/NAME.
 #    An instance of another door has its host as its node.
 #  - A TTL check is the lease. HTTP, TCP and gRPC checks are run by the cluster; localhost in them means the caller's address.
@@ -210,7 +210,7 @@ eureka:
 #  - Weights.Warning counts here and in DNS. Other doors see a service without a Port at 80 or 443, only tags of visible ASCII
 #    without spaces, and 8 KiB of Meta.
 #  - Orders and orders are two services. A query ignores letter case only if no service has its very name; rights never do.
-#  - Reads of KV get 404, which clients take for a missing key; writes get 400.
+#  - KV, sessions and events are forwarded to the bridge. Without one, reads find nothing and writes get 400; both log a warning.
 #  - A closed registry refuses Consul's former tokens. To a caller without a token, status/leader names the node that he has asked.
 #  - As many blocking queries may wait as watch.max-watches says.
 consul:
@@ -220,6 +220,7 @@ consul:
   namespace: default
   # The URL of a Consul agent to exchange catalogs with, the same on every node: http://:TOKEN@consul-1:8500. The token must write
   # all services and nodes. Whoever may register in Consul then registers here. Copies in Consul stand on nodes named registry-*.
+  # Requests for KV, sessions and events are forwarded with this token: limit it to the keys that callers may use (docs/migrate.md).
   # Copies stay as they are when the bridge is taken away; PUT /v1/catalog/deregister removes them on either side.
   bridge: ""
   # In answers, and in names of DNS.

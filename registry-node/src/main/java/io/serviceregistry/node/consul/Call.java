@@ -1,6 +1,7 @@
 package io.serviceregistry.node.consul;
 
 import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -31,7 +32,9 @@ record Call(
     private static final int MAX_BODY_BYTES = 64 << 10;
 
     Call {
-        if (request.content().length() > MAX_BODY_BYTES) {
+        // The limit of a value in KV is Consul's to enforce.
+        boolean storesValues = request.method() == HttpMethod.PUT && (route.equals("kv/") || route.equals("txn"));
+        if (!storesValues && request.content().length() > MAX_BODY_BYTES) {
             throw new Refusal(413, "Request body too large, max size: " + MAX_BODY_BYTES + " bytes");
         }
     }
@@ -78,10 +81,15 @@ record Call(
         return timed(millis, new CompletableFuture<>());
     }
 
-    private CompletableFuture<Void> timed(long millis, CompletableFuture<Void> wait) {
+    /** Gives the request time to wait for something outside this node. */
+    void extendTimeout(long millis) {
         ObservedRequests.openEnded(context);
         context.setRequestTimeout(
                 TimeoutMode.SET_FROM_NOW, caller.budget().multipliedBy(3).plusMillis(millis));
+    }
+
+    private CompletableFuture<Void> timed(long millis, CompletableFuture<Void> wait) {
+        extendTimeout(millis);
         ScheduledExecutorService loop = context.eventLoop();
         var timer = loop.schedule(() -> wait.complete(null), millis, TimeUnit.MILLISECONDS);
         return wait.thenRunAsync(

@@ -5,10 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.MediaType;
 import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.core.access.Scope;
 import io.serviceregistry.node.core.access.Verb;
@@ -125,16 +122,6 @@ record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
                                                     .map(each -> shapes.service(seen.catalog(), each))
                                                     .filter(filter)));
         });
-    }
-
-    /** Every key is absent, so that optional readers go on; and a watch of one waits, or its client would ask without a pause. */
-    CompletableFuture<HttpResponse> key(Call call) {
-        return queries.await(call, Topic.NOTHING, Need.ANY_GRANT)
-                .thenApply(seen -> HttpResponse.of(
-                        queries.headers(HttpStatus.NOT_FOUND, call, Topic.NOTHING, seen, 1)
-                                .contentType(MediaType.PLAIN_TEXT_UTF_8)
-                                .build(),
-                        HttpData.ofUtf8(ConsulRoutes.notServed("kv"))));
     }
 
     private CompletableFuture<HttpResponse> ofService(

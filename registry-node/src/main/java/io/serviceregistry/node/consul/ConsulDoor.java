@@ -156,7 +156,7 @@ public final class ConsulDoor implements Door {
         AgentQueries agent = new AgentQueries(catalogs, narrow, shapes);
         ClusterQueries cluster =
                 new ClusterQueries(node.useCases().administration(), node.cluster(), config.datacenter());
-        return Stream.of(
+        Stream<Operation> ofServices = Stream.of(
                 Operation.read("agent/services", agent::services),
                 Operation.read("agent/checks", agent::checks),
                 Operation.read("agent/service/", agent::service),
@@ -174,8 +174,18 @@ public final class ConsulDoor implements Door {
                 Operation.read("health/service/", catalog::health),
                 Operation.read("health/checks/", catalog::checks),
                 Operation.read("health/node/", catalog::checksOfNode),
-                Operation.read("health/state/", catalog::checksInState),
-                Operation.read("kv/", catalog::key));
+                Operation.read("health/state/", catalog::checksInState));
+        return Stream.concat(ofServices, kv(queries).operations());
+    }
+
+    private KvApi kv(Queries queries) {
+        if (config.bridge().isEmpty()) {
+            return new EmptyKv(catalogs, queries, new RateLimitedLog(LOG::warn, node.clock()));
+        }
+        return new ForwardedKv(
+                new ForwardingClient(config.bridge().get(), scheduler("consul-forward")),
+                catalogs,
+                node.useCases().registrations());
     }
 
     private Answers answers(String name, int maxWaiting) {

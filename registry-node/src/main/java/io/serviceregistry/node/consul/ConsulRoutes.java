@@ -61,9 +61,9 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
         ROOTS.forEach(root -> server.service("/v1/" + root, service).serviceUnder("/v1/" + root + '/', service));
     }
 
-    static String notServed(String path) {
-        return Quoted.of("/v1/" + path)
-                + " is not served: this registry has Consul's services, checks and status, but no KV, sessions or Connect";
+    /** Returns what follows {@code /v1/} in a path that was routed here. */
+    static String belowV1(String path) {
+        return PATH.matcher(path).replaceFirst("$2");
     }
 
     static void requireDatacenter(String asked, String own) {
@@ -79,21 +79,23 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
             throw new Refusal(404, "No such path (expected: /v1/... or /_node/NAME/v1/...)");
         }
         String path = parts.group(2);
-        Operation operation = operations.stream()
-                .filter(each -> each.isAt(path))
+        List<Operation> atPath =
+                operations.stream().filter(each -> each.isAt(path)).toList();
+        if (atPath.isEmpty()) {
+            throw unserved(request.method(), path);
+        }
+        Operation operation = atPath.stream()
+                .filter(each -> each.path().equals(atPath.get(0).path()) && each.takes(request.headers()))
                 .findFirst()
-                .orElseThrow(() -> unserved(request.method(), path));
+                .orElse(atPath.get(0));
         ObservedRequests.named(context, operation.toString());
-        boolean ofKv = operation.path().equals("kv/");
         if (!operation.takes(request.headers())) {
             context.setAdditionalResponseHeader("allow", operation.method().name());
-            throw ofKv
-                    ? unserved(request.method(), "kv")
-                    : new Refusal(405, "method " + request.method() + " not allowed");
+            throw new Refusal(405, "method " + request.method() + " not allowed");
         }
         String name = RawPath.name(
                 path.substring(Math.min(path.length(), operation.path().length())));
-        if (operation.takesName() && name.isEmpty() && !ofKv) {
+        if (operation.takesName() && name.isEmpty() && !operation.path().equals("kv/")) {
             throw Refusal.invalid("Missing name or ID (expected: " + operation + ')');
         }
         QueryParams query = GuestQuery.of(context);
@@ -107,7 +109,8 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
 
     /** Not 405, whose text python-consul reads as JSON. */
     private static Refusal unserved(HttpMethod method, String path) {
-        return new Refusal(method == HttpMethod.GET ? 404 : 400, notServed(path));
+        return new Refusal(
+                method == HttpMethod.GET ? 404 : 400, Quoted.of("/v1/" + path) + " is not served by this registry");
     }
 
     /** Clients without a token send an empty one. */

@@ -22,6 +22,7 @@ record Operation(Way way, String path, Function<Call, CompletableFuture<HttpResp
     enum Way {
         GET,
         PUT,
+        DELETE,
         /** python-consul 0.7 still writes by GET, as Consul allowed before 1.0. */
         PUT_OR_PYTHONS_GET
     }
@@ -48,7 +49,7 @@ record Operation(Way way, String path, Function<Call, CompletableFuture<HttpResp
     }
 
     HttpMethod method() {
-        return way == Way.GET ? HttpMethod.GET : HttpMethod.PUT;
+        return way == Way.PUT_OR_PYTHONS_GET ? HttpMethod.PUT : HttpMethod.valueOf(way.name());
     }
 
     /**

@@ -96,7 +96,10 @@ record Registration(
      * never be requested.
      */
     static void requireFitForAPath(String field, String id) {
-        if (id.endsWith("/") || !id.equals(id.strip()) || id.chars().anyMatch(Character::isISOControl) || !UTF_8.newEncoder().canEncode(id)) {
+        if (id.endsWith("/")
+                || !id.equals(id.strip())
+                || id.chars().anyMatch(Character::isISOControl)
+                || !UTF_8.newEncoder().canEncode(id)) {
             throw Refusal.invalid("Invalid " + field + ": " + Quoted.of(id)
                     + " (expected: no slash at its end, no blanks around it, no control characters)");
         }

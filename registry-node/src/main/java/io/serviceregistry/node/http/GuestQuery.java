@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
  * semicolon. So it gets the whole query as the value of one parameter. The registry's own routes keep its strict rules.
  */
 public final class GuestQuery {
-    private static final Pattern PATHS = Pattern.compile("/+(eureka|v2|_node|v1/+(agent|catalog|health))/");
+    private static final Pattern PATHS =
+            Pattern.compile("/+(eureka|v2|_node|v1/+(agent|catalog|health|kv|session|event))/");
     private static final Pattern BARE_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
     private static final String WHOLE = "whole-query";
 

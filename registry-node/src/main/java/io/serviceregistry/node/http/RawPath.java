@@ -15,14 +15,15 @@ import java.util.regex.Pattern;
  * <p>Clients are another matter. Browsers, curl and many a proxy take a part {@code .} or {@code ..} for a step, browsers even {@code %2E%2E},
  * and ask for another path. So spaces around a name in a path mean nothing, as no name has any: {@code ..%20} gets through everywhere.
  *
- * <p>A slash at the end of a path means nothing either, as no name there may be empty; but below {@code /ui/}, where links hang on it.
+ * <p>A slash at the end of a path means nothing either, as no name there may be empty; but below {@code /ui/}, where links hang on it, and in
+ * Consul's KV store, where it is part of the key.
  */
 public final class RawPath {
     private static final String MARK = "%FF";
     private static final Pattern FORGED = Pattern.compile("%[Ff][Ff]");
     private static final String REPLACEMENT_CHARACTER = "%EF%BF%BD";
     private static final Pattern DOT_BEFORE_DOT = Pattern.compile("(\\.|%2[Ee])(?=\\.|%2[Ee])");
-    private static final String PAGES = "/ui/";
+    private static final Pattern KEEPS_SLASH = Pattern.compile("/ui/|(/+_node/+[^/]+)?/+v1/+kv/");
 
     private RawPath() {}
 
@@ -40,7 +41,7 @@ public final class RawPath {
         while (end > 1 && path.charAt(end - 1) == '/') {
             end--;
         }
-        return path.startsWith(PAGES) ? path : path.substring(0, end);
+        return KEEPS_SLASH.matcher(path).lookingAt() ? path : path.substring(0, end);
     }
 
     /** The path of what was {@link #guarded}, as its caller wrote it: still encoded, without the query. */

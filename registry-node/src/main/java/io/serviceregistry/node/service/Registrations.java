@@ -18,7 +18,9 @@ import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.replication.Lane;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,6 +124,22 @@ public final class Registrations {
         return submissions
                 .submit(caller, Action.REGISTER, Lane.LEAVE, checked, command)
                 .thenApply(Result::position);
+    }
+
+    /**
+     * Authorizes and audits a write that another system executes. Nothing enters the log.
+     *
+     * @param what the text of the audit line
+     * @param write called only if the caller has all the permissions
+     */
+    public <T> CompletableFuture<T> forward(
+            Caller caller, String what, Supplier<CompletableFuture<T>> write, Need... needs) {
+        Pass pass = admission.admit(caller, Action.REGISTER, needs);
+        return admission
+                .audit(pass, () -> what)
+                .of(
+                        admission.judgeLinearizably(pass).thenCompose(allowed -> write.get()),
+                        done -> OptionalLong.empty());
     }
 
     /** Whoever leaves makes room, and must not wait behind those who come. */

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.core.ThrowingRunnable;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node as a fleet finds it after it has left Consul: behind a load balancer, whose part the test plays. */
+/** One node as a fleet finds it after it has left Consul: behind a load balancer, and with a bridge. The test plays both. */
 class ConsulMigrationClusterTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -39,13 +40,23 @@ class ConsulMigrationClusterTest {
             exchange.sendResponseHeaders(path.equals("/up") ? 204 : 302, -1);
             exchange.close();
         });
+        other.createContext("/v1/kv/", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(exchange.getRequestURI().getPath().getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
         other.start();
-        nodes = new NodesInOneJvm(1, directory, NodesInOneJvm.QUICK_STOP + """
+        nodes = new NodesInOneJvm(
+                1,
+                directory,
+                NodesInOneJvm.QUICK_STOP
+                        + """
                 auth: {trusted-proxies: [127.0.0.0/8]}
                 audit: {file: '%s'}
                 checks: {allow: loopback}
-                consul: {enabled: true}
-                """.formatted(directory.resolve("audit")));
+                consul: {enabled: true, bridge: 'http://127.0.0.1:%d'}
+                """.formatted(
+                                directory.resolve("audit"), other.getAddress().getPort()));
         eventually(() -> assertThat(nodes.status("n1").getReady()).isTrue());
     }
 
@@ -89,6 +100,13 @@ class ConsulMigrationClusterTest {
 
         eventually(() -> assertThat(get("health/checks/app"))
                 .containsSubsequence("HTTP 204", "redirect not probed: the address needs nodes", "HTTP 302"));
+    }
+
+    @Test
+    void kvIsForwardedToTheBridgedConsulAndWritesAreAudited() throws Exception {
+        assertThat(get("kv/config/app/?recurse")).isEqualTo("/v1/kv/config/app/");
+        send("192.0.2.4", "PUT", "kv/a", "1");
+        assertAudited("\"from\":\"192.0.2.4\",\"what\":\"forward PUT /v1/kv/a to Consul\"");
     }
 
     private static void assertAudited(String text) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.serviceregistry.node.config.ConsulConfig;
 import io.serviceregistry.node.config.DoorConfig;
+import io.serviceregistry.node.config.ServerUrl;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
@@ -41,24 +42,30 @@ final class Agent implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     final TestedDoor node = TestedDoor.open();
-    final ConsulDoor door = new ConsulDoor(
-            new ConsulConfig(new DoorConfig("consul", true, 0, "default"), Optional.empty(), "dc1"),
-            MAX_WAITING,
-            new ConsulDoor.Surroundings(
-                    node.useCases,
-                    node.admission,
-                    TestedDoor.CLUSTER,
-                    node.consensus,
-                    node.clock,
-                    name -> Executors.defaultThreadFactory(),
-                    new Random(1)));
-    final HttpDoor http = HttpDoor.open(any -> server -> {
-        new BrowserRules(TestedDoor.CLUSTER, Plaintext.TLS.mode()).addTo(server);
-        new PacedAnswers(node.answers).addTo(server);
-        door.routes().addTo(server);
-    });
+    final ConsulDoor door;
+    final HttpDoor http;
 
     Agent() throws Exception {
+        this(Optional.empty());
+    }
+
+    Agent(Optional<ServerUrl> bridge) throws Exception {
+        door = new ConsulDoor(
+                new ConsulConfig(new DoorConfig("consul", true, 0, "default"), bridge, "dc1"),
+                MAX_WAITING,
+                new ConsulDoor.Surroundings(
+                        node.useCases,
+                        node.admission,
+                        TestedDoor.CLUSTER,
+                        node.consensus,
+                        node.clock,
+                        name -> Executors.defaultThreadFactory(),
+                        new Random(1)));
+        http = HttpDoor.open(any -> server -> {
+            new BrowserRules(TestedDoor.CLUSTER, Plaintext.TLS.mode()).addTo(server);
+            new PacedAnswers(node.answers).addTo(server);
+            door.routes().addTo(server);
+        });
         node.operate(new RaiseFeatureLevel(1, FeatureLevel.PROBES));
         door.start();
     }

@@ -16,7 +16,7 @@ public final class ConsulRights {
                     ConsulRoutes.ROOTS.stream().flatMap(root -> Stream.of("/v1/" + root, "/v1/" + root + "/*")))
             .toList();
 
-    /** The right, and a good request, of every operation. */
+    /** The right, and a good request, of every operation. {@link KvApiTest} has the permissions that apply with a bridge. */
     static final String TABLE = """
             REGISTER  PUT agent/service/register {'Name':'a'}
             REGISTER  PUT agent/check/register {'Name':'a','ServiceID':'a','TTL':'9s'}
@@ -49,6 +49,17 @@ public final class ConsulRights {
             DISCOVER  GET health/node/a
             DISCOVER  GET health/state/any
             ANY_GRANT GET kv/a
+            ANY_GRANT PUT kv/a
+            ANY_GRANT DELETE kv/a
+            ANY_GRANT PUT txn []
+            ANY_GRANT GET session/info/a
+            ANY_GRANT GET session/node/a
+            ANY_GRANT GET session/list
+            ANY_GRANT PUT session/create
+            ANY_GRANT PUT session/renew/a
+            ANY_GRANT PUT session/destroy/a
+            ANY_GRANT GET event/list
+            ANY_GRANT PUT event/fire/a
             """;
 
     /** A client of a closed registry that has {@link Right#grants}. */
@@ -70,7 +81,7 @@ public final class ConsulRights {
                         .as("%s by %s", line, caller.getKey())
                         .matches(
                                 caller.getValue() == Verdict.LET_IN || asOwner
-                                        ? "(200|404) .*"
+                                        ? "(200|404) .*|400 .* without consul.bridge"
                                         : "403 Permission denied.*");
             }
         }

@@ -356,8 +356,9 @@ class ConsulWritesTest {
     @Test
     void theSizeLimitIsReportedWithConsulsFieldNames() {
         assertThat(agent.ask("PUT agent/service/register {'Name':'a','Check':{'TTL':'10s','Notes':'"
-                        + "x".repeat(60_000) + "'}}"))
-                .startsWith("400 Invalid service: Tags, TaggedAddresses and the names and Notes of checks exceed");
+                        + "x".repeat(65_400) + "'}}"))
+                .startsWith(
+                        "400 Invalid service: Tags, Meta, TaggedAddresses and the names and Notes of checks exceed");
     }
 
     @Test
@@ -413,9 +414,8 @@ class ConsulWritesTest {
         GET health/service/a?dc=other                         | 500 No path to datacenter
         GET health/service/a?ns=other                         | 400 ?ns is not served
         GET /_node/a%20b/v1/agent/self                        | 400 Invalid node name
-        GET kv/config/app/?recurse                            | 404 '/v1/kv' is not served
-        GET kv/?keys                                          | 404 '/v1/kv' is not served
-        PUT kv/a 1                                            | 400 '/v1/kv' is not served
+        GET kv/                                               | 400 Missing key name
+        PUT kv/a 1                                            | 400 '/v1/kv/a' is not served
         PUT session/create                                    | 400 '/v1/session/create' is not served
         GET connect/ca/roots                                  | 404 '/v1/connect/ca/roots' is not served
         """.replace("CHECKS ", "REGISTER {'Name':'a','Checks':[")

@@ -1,0 +1,178 @@
+package io.serviceregistry.node.consul;
+
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.config.ServerUrl;
+import io.serviceregistry.node.door.Failures;
+import java.io.ByteArrayOutputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends requests to the bridged Consul with the bridge's token. It uses no thread while Consul blocks a query, and follows no redirect.
+ * Thread-safe.
+ */
+final class ForwardingClient {
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** One change can wake all blocking queries. Their bodies are read a few at a time; the others wait in their sockets. */
+    private static final int MAX_BODIES_AT_ONCE = 4;
+
+    private static final long MAX_BODY_BYTES =
+            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 64);
+
+    private final ServerUrl url;
+    private final Executor executor;
+    private final HttpClient client;
+
+    /** Each completes when the last body that was queued behind it has been read. */
+    private final Queue<CompletableFuture<?>> readers =
+            new ArrayDeque<>(Collections.nCopies(MAX_BODIES_AT_ONCE, CompletableFuture.completedFuture(true)));
+
+    /** {@code executor} may block on DNS. */
+    ForwardingClient(ServerUrl url, Executor executor) {
+        this.url = url;
+        this.executor = executor;
+        this.client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .connectTimeout(TIMEOUT)
+                .executor(executor)
+                .build();
+    }
+
+    /**
+     * Returns Consul's response, whatever its status, or fails with a {@link Refusal}.
+     *
+     * @param target the encoded path below {@code /v1/}, with its query
+     * @param callerGone aborts the request when it completes
+     */
+    CompletableFuture<AggregatedHttpResponse> send(
+            HttpMethod method, String target, byte[] body, Duration timeout, CompletableFuture<?> callerGone) {
+        return CompletableFuture.supplyAsync(() -> request(method, target, body, timeout), executor)
+                .thenCompose(request -> {
+                    var exchange = client.sendAsync(request, HttpResponse.BodyHandlers.ofPublisher());
+                    var unused = callerGone.thenRun(() -> exchange.cancel(true));
+                    return exchange;
+                })
+                .thenCompose(response -> readInTurn(response.body())
+                        .thenApply(bytes -> AggregatedHttpResponse.of(headers(response), HttpData.wrap(bytes))))
+                .exceptionally(failure -> {
+                    Throwable cause = Failures.cause(failure);
+                    // Only the class: the message of an invalid header quotes the token.
+                    throw cause instanceof Refusal refusal
+                            ? refusal
+                            : new Refusal(
+                                    500,
+                                    "No response from the bridged Consul: "
+                                            + cause.getClass().getSimpleName());
+                });
+    }
+
+    private HttpRequest request(HttpMethod method, String target, byte[] body, Duration timeout) {
+        return HttpRequest.newBuilder(URI.create(base() + "/v1/" + target))
+                .method(method.name(), HttpRequest.BodyPublishers.ofByteArray(body))
+                .header("X-Consul-Token", url.password().strip())
+                .timeout(timeout)
+                .build();
+    }
+
+    /** {@link HttpClient} rejects some host names, such as those with an underscore, so these are resolved here. */
+    private ServerUrl base() {
+        if (URI.create(url.toString()).getHost() != null) {
+            return url;
+        }
+        try {
+            Address resolved =
+                    url.address().on(url.address().lookUp().get(0).getAddress().getHostAddress());
+            return new ServerUrl(url.https(), resolved, url.path(), "");
+        } catch (UnknownHostException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A raw value is any caller's text, and must not run as a page of this node. */
+    private static ResponseHeaders headers(HttpResponse<?> response) {
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(response.statusCode())
+                .add("X-Content-Type-Options", "nosniff")
+                .add("Content-Security-Policy", "sandbox");
+        response.headers().map().forEach((name, values) -> {
+            if (name.toLowerCase(Locale.ROOT).matches("content-type|location|x-consul-(?!token).*")) {
+                headers.add(name, values);
+            }
+        });
+        return headers.build();
+    }
+
+    private synchronized CompletableFuture<byte[]> readInTurn(Flow.Publisher<List<ByteBuffer>> body) {
+        CompletableFuture<byte[]> read = readers.remove()
+                .thenComposeAsync(
+                        previous -> {
+                            BodyReader reader = new BodyReader();
+                            body.subscribe(reader);
+                            return reader.result.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                        },
+                        executor);
+        readers.add(read.handle((bytes, failure) -> true));
+        return read;
+    }
+
+    private static final class BodyReader implements Flow.Subscriber<List<ByteBuffer>> {
+        final CompletableFuture<byte[]> result = new CompletableFuture<>();
+
+        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            var unused = result.whenComplete((whole, failure) -> {
+                if (failure != null) {
+                    subscription.cancel();
+                }
+            });
+            subscription.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onNext(List<ByteBuffer> buffers) {
+            for (ByteBuffer buffer : buffers) {
+                if (bytes.size() + buffer.remaining() > MAX_BODY_BYTES) {
+                    onError(new Refusal(
+                            500, "The response of the bridged Consul exceeds " + MAX_BODY_BYTES + " bytes"));
+                    return;
+                }
+                byte[] part = new byte[buffer.remaining()];
+                buffer.get(part);
+                bytes.writeBytes(part);
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            result.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            result.complete(bytes.toByteArray());
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.serviceregistry.node.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.serviceregistry.node.config.ServerUrl;
+import io.serviceregistry.node.core.access.Rule;
+import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.command.RevokeGrant;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.testkit.Gates;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** KV, sessions and events, with and without a bridge. The test plays the bridged Consul. */
+class KvApiTest {
+    private final BlockingQueue<HttpExchange> forwarded = new LinkedBlockingQueue<>();
+    private final HttpServer consul = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private Agent agent;
+
+    KvApiTest() throws IOException {
+        List.of("/v1/catalog", "/v1/health")
+                .forEach(ofTheBridge -> consul.createContext(ofTheBridge, HttpExchange::close));
+        consul.createContext("/", forwarded::add);
+        consul.start();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        agent.close();
+        consul.stop(0);
+    }
+
+    @Test
+    void withoutABridgeReadsFindNothingAsInAnEmptyConsulAndAreLogged() throws Exception {
+        agent = new Agent();
+        try (Warnings log = new Warnings()) {
+            for (String path : List.of("kv/config/app/?recurse", "kv/config/app/?keys", "kv/a?raw", "kv/?recurse")) {
+                assertThat(agent.ask("GET " + path)).as(path).isEqualTo("404 ");
+                assertThat(agent.index(path)).isEqualTo(1);
+            }
+            for (String path : List.of("kv/?keys", "event/list?name=a", "session/list", "session/info/a")) {
+                assertThat(agent.ask("GET " + path)).as(path).isEqualTo("200 []");
+                assertThat(agent.index(path)).isEqualTo(1);
+            }
+            assertThat(log.lines)
+                    .filteredOn(line -> line.contains("config/app/"))
+                    .singleElement()
+                    .asString()
+                    .contains("from 127.0.0.1", "consul.bridge");
+        }
+    }
+
+    @Test
+    void aRequestReachesConsulWithOnlyTheBridgesTokenAndItsResponseComesBack() throws Exception {
+        bridge();
+        var response = agent.begin(
+                "GET /_node/h/v1/kv/a%20%C3%BC+;b..c/?recurse&token=mine&separator=/",
+                "X-Consul-Token", "mine", "Authorization", "Bearer mine", "Cookie", "mine");
+        HttpExchange request = next();
+        assertThat(request.getRequestURI().getRawPath()).isEqualTo("/v1/kv/a%20%C3%BC%2B%3Bb..c/");
+        assertThat(request.getRequestURI().getQuery().split("&", -1))
+                .containsExactlyInAnyOrder("recurse=", "separator=/");
+        assertThat(request.getRequestHeaders().get("X-Consul-Token")).containsExactly("bridge-secret");
+        assertThat(request.getRequestHeaders().values().toString()).doesNotContain("mine");
+        request.getResponseHeaders().add("X-Consul-Token", "bridge-secret");
+        respond(request, 200, "v".repeat(100_000));
+
+        assertThat(response.join().body()).hasSize(100_000);
+        assertThat(Agent.index(response.join())).isEqualTo(7);
+        assertThat(response.join().headers().toString()).contains("sandbox").doesNotContain("bridge-secret");
+    }
+
+    @Test
+    void writesAreForwardedWithTheirBodies() throws Exception {
+        bridge();
+        for (String line : List.of(
+                "PUT kv/a?cas=0 " + "v".repeat(500_000),
+                "DELETE kv/a ",
+                "PUT session/create {'TTL':'10s'}",
+                "PUT event/fire/deploy now",
+                "PUT txn [{'KV':{'Verb':'get','Key':'a'}}]")) {
+            var response = agent.begin(line);
+            HttpExchange request = next();
+            String body = new String(request.getRequestBody().readAllBytes(), UTF_8).replace('"', '\'');
+            assertThat(request.getRequestMethod() + ' ' + request.getRequestURI() + ' ' + body)
+                    .isEqualTo(line.replaceFirst(" ", " /v1/"));
+            respond(request, 409, "conflict");
+            assertThat(response.join()).returns(409, HttpResponse::statusCode).returns("conflict", HttpResponse::body);
+        }
+    }
+
+    @Test
+    void nothingElseReachesConsul() throws Exception {
+        bridge();
+        for (String line : List.of(
+                "GET kv/../agent/self",
+                "GET kv/%2e%2e%2Fagent/self",
+                "PUT session/other",
+                "PUT txn [{'Service':{'Verb':'delete'}}]",
+                "PUT txn [{'KV':{},'node':{'Verb':'delete'}}]")) {
+            assertThat(agent.ask(line)).as(line).startsWith("400");
+        }
+        assertThat(forwarded).isEmpty();
+    }
+
+    @Test
+    void aClosedRegistryRequiresAPermissionOfItsOwnAlsoAtTheEndOfAWait() throws Exception {
+        bridge();
+        agent.node.operate(
+                Gates.grant("services", Gates.rule(Verb.DISCOVER, "*"), Gates.rule(Verb.REGISTER, "*")),
+                Gates.grant("reader", new Rule(List.of(Verb.DISCOVER), ForwardedKv.NAMESPACE, "kv")),
+                Gates.grant("writer", new Rule(List.of(Verb.REGISTER), ForwardedKv.NAMESPACE, "kv")),
+                new SetClosed(true));
+        assertDenied("", "GET kv/a", "PUT kv/a");
+        assertDenied(Gates.token("services"), "GET kv/a", "PUT kv/a", "GET event/list", "PUT session/create");
+        assertDenied(Gates.token("reader"), "PUT kv/a", "DELETE kv/a", "PUT txn []", "GET session/list");
+        assertDenied(Gates.token("writer"), "GET kv/a", "PUT txn []", "PUT event/fire/a");
+        assertThat(forwarded).isEmpty();
+
+        var written = agent.begin("PUT kv/a", "X-Consul-Token", Gates.token("writer"));
+        respond(next(), 200, "true");
+        assertThat(written.join().body()).isEqualTo("true");
+
+        var waiting = agent.begin("GET kv/a?index=6", "X-Consul-Token", Gates.token("reader"));
+        HttpExchange blocked = next();
+        agent.node.operate(new RevokeGrant("token:reader"));
+        respond(blocked, 200, "secret");
+        assertThat(waiting.join().statusCode()).isEqualTo(403);
+    }
+
+    @Test
+    void aFailureOfConsulIsAnErrorAndNoMissingKey() throws Exception {
+        bridge();
+        var response = agent.begin("PUT kv/a 1");
+        next().close();
+        assertThat(response.join().statusCode()).isEqualTo(500);
+        assertThat(response.join().body()).contains("bridged Consul").doesNotContain("bridge-secret");
+    }
+
+    private void bridge() throws Exception {
+        agent = new Agent(Optional.of(ServerUrl.parse(
+                "url", "http://:bridge-secret@127.0.0.1:" + consul.getAddress().getPort())));
+    }
+
+    private void assertDenied(String token, String... lines) {
+        for (String line : lines) {
+            assertThat(agent.ask(line, "X-Consul-Token", token)).as(line).startsWith("403");
+        }
+    }
+
+    private HttpExchange next() throws InterruptedException {
+        return Objects.requireNonNull(forwarded.poll(1, TimeUnit.MINUTES));
+    }
+
+    private static void respond(HttpExchange request, int status, String body) throws IOException {
+        try (request) {
+            request.getResponseHeaders().add("X-Consul-Index", "7");
+            request.sendResponseHeaders(status, 0);
+            request.getResponseBody().write(body.getBytes(UTF_8));
+        }
+    }
+}
