@@ -55,7 +55,10 @@ final class EurekaMapper {
         return instance.spec().origin().door().equals(OF_A_PEER);
     }
 
-    /** Eureka removes at once what has lapsed. A lease above the registry's longest belongs to one who sends no heartbeats. */
+    /**
+     * A Eureka server keeps a renewed lease for twice its duration, and clients whose heartbeat interval equals the duration depend on
+     * that. It removes an expired instance at once. A duration above the registry's longest TTL means that the client sends no heartbeats.
+     */
     static InstanceDraft draft(InstanceKey key, EurekaInstance instance) {
         SortedMap<String, String> all = instance.metadata();
         SortedMap<String, String> fitting = Fitting.metadata(all);
@@ -63,7 +66,8 @@ final class EurekaMapper {
         rest.keySet().removeAll(fitting.keySet());
         String zoneOfAmazon =
                 instance.json().at("/dataCenterInfo/metadata/availability-zone").asText();
-        long ttlMillis = instance.ttl().toMillis();
+        long durationMillis = instance.ttl().toMillis();
+        long ttlMillis = Math.min(2 * durationMillis, LeaseTerms.MAX_TTL_MILLIS);
         return new InstanceDraft(
                 key,
                 endpoints(instance.json()),
@@ -73,7 +77,7 @@ final class EurekaMapper {
                 weight(instance),
                 instance.status().reported(),
                 List.of(),
-                new LeaseTerms(ttlMillis, ttlMillis > LeaseTerms.MAX_TTL_MILLIS, 0L, false),
+                new LeaseTerms(ttlMillis, durationMillis > LeaseTerms.MAX_TTL_MILLIS, 0L, false),
                 new Origin(
                         instance.copy() ? OF_A_PEER : OF_A_CLIENT,
                         instance.withMetadata(rest).json().toString()));

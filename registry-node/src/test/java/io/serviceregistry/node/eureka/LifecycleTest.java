@@ -48,7 +48,7 @@ class LifecycleTest {
         assertThat(stored.tags()).containsExactly("blue", "v2");
         assertThat(stored.zone()).isEqualTo("eu-1a");
         assertThat(stored.weight()).isEqualTo(300);
-        assertThat(stored.ttlMillis()).isEqualTo(10_000_000);
+        assertThat(stored.ttlMillis()).isEqualTo(20_000_000);
 
         door.apply(Fixtures.updateStatus("orders/a", 0, Status.DRAINING));
         door.apply(Fixtures.updateMetadata("orders/a", 0, "k", "v"));
@@ -118,13 +118,13 @@ class LifecycleTest {
         client.register("ORDERS/a", "");
         client.register("ORDERS/silent", "");
         long revision = door.revision();
-        door.advance(60_000);
+        door.advance(20_000);
         assertThat(client.status("PUT", "/apps/ORDERS/a?status=DOWN&lastDirtyTimestamp=99"))
                 .isEqualTo(200);
         assertThat(client.status("PUT", "/apps/ORDERS/silent?lastDirtyTimestamp=101"))
                 .isEqualTo(404);
         assertThat(door.revision()).isEqualTo(revision);
-        door.advance(60_000);
+        door.advance(179_000); // just short of twice the default duration
         door.node.log.change(LoggedRegistry::expireAll);
         assertThat(client.get("/apps").all("instanceId")).containsExactly("a");
         for (String call :
@@ -134,6 +134,15 @@ class LifecycleTest {
                     .as(call)
                     .isEqualTo(404);
         }
+    }
+
+    @Test
+    void aDoubledLeaseStaysWithinTheLongestTtl() {
+        client.register("ORDERS/day", "'leaseInfo': {'durationInSecs': 86400}");
+        client.register("ORDERS/longer", "'leaseInfo': {'durationInSecs': 86401}");
+        assertThat(door.stored("orders/day").ttlMillis()).isEqualTo(86_400_000);
+        assertThat(door.stored("orders/longer").ttlMillis()).isEqualTo(InstanceSpec.NO_TTL);
+        assertThat(client.get("/apps").all("durationInSecs")).containsExactly("86400", "86401");
     }
 
     @Test
