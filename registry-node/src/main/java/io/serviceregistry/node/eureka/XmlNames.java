@@ -37,13 +37,12 @@ final class XmlNames {
                         }));
     }
 
-    /** A colon stays where it looks like that of a prefix. */
+    /** A namespace-aware parser rejects a colon as an undeclared prefix, and a DOM rejects an element named {@code xmlns}. */
     private static boolean stays(String key, int at) {
         char character = key.charAt(at);
-        if (character == ':') {
-            return at > 0 && at == key.indexOf(':') && at + 1 < key.length() && isLetter(key.charAt(at + 1));
-        }
-        return isLetter(character) || (at > 0 && "0123456789.-".indexOf(character) >= 0);
+        return at == 0
+                ? isLetter(character) && !key.equals("xmlns")
+                : isLetter(character) || "0123456789.-".indexOf(character) >= 0;
     }
 
     /** Beyond Latin-1 the editions of XML, and so the parsers, disagree. */

@@ -8,7 +8,14 @@ final class XmlWriter {
     /** The JDK's parser refuses a document with a longer name, so such a key is left out. */
     private static final int MAX_NAME = 1_000;
 
+    /**
+     * Since Java 24 the JDK's parser rejects a document with more than 100,000 references such as {@code &amp;}. It does not count numeric
+     * references, so an instance uses those after this many. The first few keep Eureka's spelling, which Prometheus copies into labels.
+     */
+    private static final int MAX_NAMED_REFERENCES = 8;
+
     private final StringBuilder xml = new StringBuilder();
+    private int namedReferences;
 
     private XmlWriter() {}
 
@@ -52,14 +59,21 @@ final class XmlWriter {
         for (int i = 0; i < text.length(); i++) {
             char character = text.charAt(i);
             switch (character) {
-                case '<' -> xml.append("&lt;");
-                case '>' -> xml.append("&gt;");
-                case '&' -> xml.append("&amp;");
-                case '"' -> xml.append("&quot;");
-                case '\t', '\n', '\r' ->
-                    xml.append("&#").append((int) character).append(';');
+                case '<' -> reference(character, "&lt;");
+                case '>' -> reference(character, "&gt;");
+                case '&' -> reference(character, "&amp;");
+                case '"' -> reference(character, "&quot;");
+                case '\t', '\n', '\r' -> xml.append(numeric(character));
                 default -> xml.append(character < ' ' || character > '\uFFFD' ? '\uFFFD' : character);
             }
         }
+    }
+
+    private void reference(char character, String named) {
+        xml.append(namedReferences++ < MAX_NAMED_REFERENCES ? named : numeric(character));
+    }
+
+    private static String numeric(char character) {
+        return "&#" + (int) character + ';';
     }
 }

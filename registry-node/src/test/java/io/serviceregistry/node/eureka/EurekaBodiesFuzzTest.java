@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.xml.sax.InputSource;
+import javax.xml.parsers.DocumentBuilderFactory;
+import java.io.StringReader;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
@@ -65,7 +68,9 @@ class EurekaBodiesFuzzTest {
                 assertThat(EurekaMapper.draft(EurekaMapper.key("default", taken.app(), taken.id()), taken)
                                 .weight())
                         .isPositive();
-                assertThatCode(() -> XmlReader.read(XmlWriter.instance(taken.json())))
+                assertThatCode(() -> DocumentBuilderFactory.newDefaultNSInstance()
+                                .newDocumentBuilder()
+                                .parse(new InputSource(new StringReader(XmlWriter.instance(taken.json())))))
                         .doesNotThrowAnyException();
             });
         }

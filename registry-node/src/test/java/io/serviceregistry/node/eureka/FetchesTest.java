@@ -3,6 +3,13 @@ package io.serviceregistry.node.eureka;
 import static io.serviceregistry.node.eureka.TestedEureka.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.xml.sax.InputSource;
+import org.w3c.dom.NodeList;
+import org.w3c.dom.Node;
+import javax.xml.parsers.DocumentBuilderFactory;
+import java.util.stream.Stream;
+import java.util.SortedMap;
+import java.io.StringReader;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.serviceregistry.node.core.access.Verb;
@@ -75,6 +82,29 @@ class FetchesTest {
         client.register("ORDERS/b", "'vipAddress': 'new'");
         assertThat(client.get("/vips/new").all("instanceId")).containsExactly("b");
         assertThat(client.get("/vips/SHOP").body()).contains("\"application\":[]");
+    }
+
+    @Test
+    void aStrictXmlParserReadsAnyMetadataOfAnyProtocol() throws Exception {
+        SortedMap<String, String> metadata = new TreeMap<>(Map.of("long", "<&>".repeat(500)));
+        Stream.of("git:commit", "aws:autoscaling:groupName", "xml:lang", "xmlns:a", "xmlns", ":", "a/b", "-1", "@a", "$")
+                .forEach(key -> metadata.put(key, "]]>\r\n😀"));
+        door.register(spec("billing/a").metadata(metadata));
+        client.register("ORDERS/b", "'metadata': {'k:v': '\\u0000\\uffff', 'a b': '', '名': '1'}");
+        DocumentBuilderFactory parsers = DocumentBuilderFactory.newDefaultNSInstance();
+        parsers.setAttribute("jdk.xml.totalEntitySizeLimit", "100");
+
+        String xml = client.with("accept", "application/xml").get("/apps").body();
+        NodeList lists = parsers.newDocumentBuilder()
+                .parse(new InputSource(new StringReader(xml)))
+                .getElementsByTagName("metadata");
+
+        Map<String, String> read = new HashMap<>();
+        for (Node entry = lists.item(0).getFirstChild(); entry != null; entry = entry.getNextSibling()) {
+            read.put(XmlNames.unescape(entry.getLocalName()), entry.getTextContent());
+        }
+        assertThat(read).isEqualTo(metadata);
+        assertThat(lists.item(1).getChildNodes().getLength()).isEqualTo(3);
     }
 
     @Test
