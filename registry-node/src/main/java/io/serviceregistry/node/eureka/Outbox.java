@@ -1,5 +1,7 @@
 package io.serviceregistry.node.eureka;
 
+import java.util.stream.Collectors;
+import java.util.Set;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.eureka.Listed.Name;
@@ -44,7 +46,7 @@ final class Outbox {
         TAKEN
     }
 
-    private record Told(Listed listed, Registration registration, long heartbeatAtNanos) {}
+    private record Told(Listed listed, Registration registration, Set<Name> overriddenWith, long heartbeatAtNanos) {}
 
     private final EurekaPeer peer;
     private final String clusterId;
@@ -56,33 +58,63 @@ final class Outbox {
         this.peer = peer;
         this.clusterId = clusterId;
         this.clock = clock;
-        removed.forEach(listed -> note(listed, Registration.UNSURE));
+        removed.forEach(listed -> note(listed, Registration.UNSURE, Set.of()));
     }
 
-    /** Registers those that the server does not have as they are. It keeps an override through registrations, so that is sent first. */
-    void register(Collection<Listed> instances) throws IOException {
-        for (List<Listed> batch : batches(instances.stream().filter(this::isNews))) {
-            batch.forEach(listed -> note(listed, Registration.UNSURE));
-            List<Integer> ofOverrides = send(
-                    batch,
-                    instance -> EurekaPeer.call(
-                            instance.override() == EurekaStatus.UNKNOWN ? "DeleteStatusOverride" : "StatusUpdate",
-                            instance));
-            List<Integer> statuses = send(
-                    batch,
-                    instance -> EurekaPeer.call("Register", instance.copy() ? instance : instance.sentBy(clusterId)));
+    /**
+     * Registers the instances that the server does not have in their current state.
+     *
+     * <p>An override is sent as a plain status, which the server accepts from a peer and does not apply to {@linkplain SharedIds other
+     * instances with the same id}. Only a copy with an id of its own gets a real override, because its client registers with the server.
+     */
+    void register(Collection<Listed> instances, SharedIds ids) throws IOException {
+        for (List<Listed> batch : batches(instances.stream().filter(listed -> isNews(listed, ids)))) {
+            batch.forEach(listed -> note(listed, Registration.UNSURE, Set.of()));
+            Map<Name, Integer> ofOverrides = sendOverrides(batch, ids);
+            List<Integer> statuses = send(batch, listed -> EurekaPeer.call("Register", toRegister(listed, ids)));
             for (int i = 0; i < batch.size(); i++) {
-                int status = isDone(ofOverrides.get(i)) ? statuses.get(i) : ofOverrides.get(i);
-                note(batch.get(i), isDone(status) ? Registration.TAKEN : Registration.REFUSED);
+                Listed listed = batch.get(i);
+                int ofOverride = ofOverrides.getOrDefault(listed.name(), HttpStatus.OK.code());
+                int status = isDone(ofOverride) ? statuses.get(i) : ofOverride;
+                note(listed, isDone(status) ? Registration.TAKEN : Registration.REFUSED, ids.overriddenWith(listed));
                 if (!isDone(status)) {
                     LOG.warn(
                             "Eureka at {} refuses {} with {}",
                             peer.url(),
-                            batch.get(i).instance().key(),
+                            listed.instance().key(),
                             status);
                 }
             }
         }
+    }
+
+    /** Gives the server the overrides of instances whose clients have moved there. Call it before {@link #cancelAllBut} forgets them. */
+    void handOverOverrides(Map<Name, Listed> all, SharedIds ids) throws IOException {
+        register(
+                told.keySet().stream()
+                        .map(all::get)
+                        .filter(now -> now != null && !now.isOwn() && SharedIds.isTakenOut(now))
+                        .toList(),
+                ids);
+    }
+
+    /** The server keeps an override across registrations, so it is set or deleted first. That of another instance is left in place. */
+    private Map<Name, Integer> sendOverrides(List<Listed> batch, SharedIds ids) throws IOException {
+        List<Listed> sent =
+                batch.stream().filter(listed -> !ids.hasOverriddenCopy(listed)).toList();
+        List<Integer> statuses = send(sent, listed -> {
+            EurekaInstance instance = toRegister(listed, ids);
+            return EurekaPeer.call(
+                    instance.override() == EurekaStatus.UNKNOWN ? "DeleteStatusOverride" : "StatusUpdate", instance);
+        });
+        return IntStream.range(0, sent.size())
+                .boxed()
+                .collect(Collectors.toMap(i -> sent.get(i).name(), statuses::get));
+    }
+
+    private EurekaInstance toRegister(Listed listed, SharedIds ids) {
+        EurekaInstance shown = listed.isOwn() ? listed.shown().sentBy(clusterId) : listed.shown();
+        return listed.isOwn() || ids.isShared(listed) ? shown.withStatus(shown.status(), EurekaStatus.UNKNOWN) : shown;
     }
 
     /** Sends the heartbeats that are due. Instances that the server turns out to lack are left to {@link #register}. */
@@ -109,7 +141,7 @@ final class Outbox {
         boolean taken = last.registration() == Registration.TAKEN && status != HttpStatus.NOT_FOUND.code() && !hidden;
         told.put(
                 listed.name(),
-                new Told(listed, taken ? Registration.TAKEN : Registration.UNSURE, nextHeartbeatNanos(listed)));
+                new Told(listed, taken ? Registration.TAKEN : Registration.UNSURE, last.overriddenWith(), nextHeartbeatNanos(listed)));
     }
 
     /** Cancels what is not among these. A server cancels whatever has the id, but answers a heartbeat with 409 when that is newer. */
@@ -140,20 +172,21 @@ final class Outbox {
     }
 
     private List<Integer> send(List<Listed> batch, String action) throws IOException {
-        return send(batch, instance -> EurekaPeer.call(action, instance));
+        return send(batch, listed -> EurekaPeer.call(action, listed.shown()));
     }
 
-    private List<Integer> send(List<Listed> batch, Function<EurekaInstance, ObjectNode> call) throws IOException {
+    private List<Integer> send(List<Listed> batch, Function<Listed, ObjectNode> call) throws IOException {
         return batch.isEmpty()
                 ? List.of()
-                : peer.send(batch.stream().map(Listed::shown).map(call).toList());
+                : peer.send(batch.stream().map(call).toList());
     }
 
-    private boolean isNews(Listed listed) {
+    private boolean isNews(Listed listed, SharedIds ids) {
         Told last = told.get(listed.name());
         return last == null
                 || last.registration() == Registration.UNSURE
-                || !last.listed().version().equals(listed.version());
+                || !last.listed().version().equals(listed.version())
+                || !last.overriddenWith().equals(ids.overriddenWith(listed));
     }
 
     private boolean isOverdue(Told last, Duration by) {
@@ -161,12 +194,12 @@ final class Outbox {
     }
 
     /** Only a registration that is taken stands for a heartbeat. */
-    private void note(Listed listed, Registration registration) {
+    private void note(Listed listed, Registration registration, Set<Name> overriddenWith) {
         Told last = told.get(listed.name());
         long atNanos = last == null || registration == Registration.TAKEN
                 ? nextHeartbeatNanos(listed)
                 : last.heartbeatAtNanos();
-        told.put(listed.name(), new Told(listed, registration, atNanos));
+        told.put(listed.name(), new Told(listed, registration, overriddenWith, atNanos));
     }
 
     private long nextHeartbeatNanos(Listed listed) {

@@ -84,7 +84,7 @@ final class PeerLink {
                 .distinct()
                 .map(all::get)
                 .filter(Objects::nonNull)
-                .toList());
+                .toList(), new SharedIds(all.values()));
         once.cancelAllBut(all);
         asked.forEach(done -> errands.remove());
     }
@@ -97,9 +97,11 @@ final class PeerLink {
         Outbox ofTheTerm =
                 outbox == null ? outbox(LocalSide.former(view).values().stream().filter(Listed::isOwn)) : outbox;
         outbox = ofTheTerm;
+        SharedIds ids = new SharedIds(all.values());
+        attempt("Handing overrides to", () -> ofTheTerm.handOverOverrides(all, ids));
         attempt("Cancelling at", () -> ofTheTerm.cancelAllBut(all));
         attempt("Renewing at", () -> ofTheTerm.renew(own));
-        ofTheTerm.register(own);
+        ofTheTerm.register(own, ids);
     }
 
     private Outbox outbox(Stream<Listed> removed) {

@@ -29,6 +29,12 @@ public final class PlayedEureka implements AutoCloseable {
     /** A batch with this text in it takes effect, and is answered 504. */
     volatile String slow = "\0";
 
+    /** By instance id alone, as in a real server. */
+    final Map<String, String> overrides = new ConcurrentHashMap<>();
+
+    /** The status of each {@code APP/id}, after the overrides were applied. */
+    final Map<String, String> statuses = new ConcurrentHashMap<>();
+
     private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
     private final HttpServer server;
 
@@ -91,6 +97,7 @@ public final class PlayedEureka implements AutoCloseable {
         String id = call.path("id").asText();
         String action = call.path("action").asText();
         calls.add(action + ' ' + id);
+        applyStatus(action, id, call);
         JsonNode there = instances.get(id);
         long newer = there == null
                 ? 1
@@ -104,6 +111,23 @@ public final class PlayedEureka implements AutoCloseable {
             return newer > 0 ? 404 : 409;
         }
         return 200;
+    }
+
+    private void applyStatus(String action, String id, JsonNode call) {
+        String path = call.path("appName").asText() + '/' + id;
+        String status = call.path("status").asText();
+        String override = call.at("/instanceInfo/overriddenStatus").asText("UNKNOWN");
+        switch (action) {
+            case "StatusUpdate" -> overrides.put(id, status);
+            case "DeleteStatusOverride", "Cancel" -> overrides.remove(id);
+            case "Heartbeat" -> statuses.computeIfPresent(path, (any, former) -> overrides.getOrDefault(id, former));
+            default -> {
+                if (!override.equals("UNKNOWN")) {
+                    overrides.putIfAbsent(id, override);
+                }
+                statuses.put(path, overrides.getOrDefault(id, status));
+            }
+        }
     }
 
     @Override

@@ -95,13 +95,12 @@ class ReplicationTest {
         turnAfter(25);
         assertThat(eureka.instances).containsOnlyKeys("a", "b");
 
-        eureka.calls();
         door.apply(Fixtures.override("billing/b", Status.DRAINING));
         link.turn();
+        assertThat(eureka.statuses).containsEntry("BILLING/b", "OUT_OF_SERVICE");
         door.apply(new ClearOverride(OverrideScope.of(Fixtures.key("billing/b"))));
         link.turn();
-        assertThat(eureka.calls())
-                .containsExactly("StatusUpdate b", "Register b", "DeleteStatusOverride b", "Register b");
+        assertThat(eureka.statuses).containsEntry("BILLING/b", "UP");
 
         eureka.away = true;
         client.status("DELETE", "/apps/ORDERS/a");
@@ -109,6 +108,50 @@ class ReplicationTest {
         eureka.away = false;
         link.turn();
         assertThat(eureka.instances).containsOnlyKeys("b");
+    }
+
+    @Test
+    void anOverrideTakesOutNoOtherServiceWithTheSameInstanceId() {
+        door.register(spec("billing/a"));
+        client.register("STOCK/a", "");
+        replicate("Register a 100");
+        for (String app : List.of("BILLING", "STOCK", "ORDERS")) {
+            client.status("PUT", "/apps/" + app + "/a/status?value=OUT_OF_SERVICE");
+            link.turn();
+            turnAfter(30);
+            assertThat(eureka.overrides).isEmpty();
+            assertThat(eureka.statuses)
+                    .containsKey(app + "/a")
+                    .allSatisfy((path, status) ->
+                            assertThat(status).isEqualTo(path.startsWith(app) ? "OUT_OF_SERVICE" : "UP"));
+            client.status("DELETE", "/apps/" + app + "/a/status?value=UP");
+            link.turn();
+            assertThat(eureka.statuses.values()).containsOnly("UP");
+        }
+    }
+
+    @Test
+    void anOverrideThatWasSetAtEurekaIsKeptAndLeavesNoTraceOnOtherServices() {
+        replicate("Register a 100", "StatusUpdate a 100");
+        eureka.overrides.put("a", "DOWN");
+        door.register(spec("billing/a"));
+        link.turn();
+        assertThat(eureka.overrides).containsKey("a");
+
+        eureka.overrides.clear();
+        replicate("DeleteStatusOverride a 100");
+        link.turn();
+        assertThat(eureka.statuses).containsEntry("BILLING/a", "UP");
+    }
+
+    @Test
+    void anOverrideFollowsItsClientBackToEureka() {
+        client.register("ORDERS/a", "");
+        client.status("PUT", "/apps/ORDERS/a/status?value=OUT_OF_SERVICE");
+        link.turn();
+        replicate("Heartbeat a 100");
+        link.turn();
+        assertThat(eureka.overrides).containsEntry("a", "OUT_OF_SERVICE");
     }
 
     @Test

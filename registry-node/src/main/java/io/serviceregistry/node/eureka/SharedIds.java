@@ -1,0 +1,52 @@
+package io.serviceregistry.node.eureka;
+
+import io.serviceregistry.node.core.model.Status;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The instance ids that several applications use. A Eureka server stores status overrides by instance id alone, so it applies an override
+ * to every instance with that id, and deleting the override of one instance deletes it for all of them.
+ */
+final class SharedIds {
+    private final Set<String> shared = new HashSet<>();
+    private final Map<String, Set<Listed.Name>> overridden = new HashMap<>();
+    private final Set<String> overriddenCopies = new HashSet<>();
+
+    SharedIds(Collection<Listed> all) {
+        Set<String> seen = new HashSet<>();
+        all.stream().map(listed -> listed.name().id()).filter(id -> !seen.add(id)).forEach(shared::add);
+        for (Listed listed : all) {
+            String id = listed.name().id();
+            if (shared.contains(id) && isTakenOut(listed)) {
+                overridden.computeIfAbsent(id, first -> new HashSet<>()).add(listed.name());
+                if (!listed.isOwn()) {
+                    overriddenCopies.add(id);
+                }
+            }
+        }
+    }
+
+    /** Returns true if an override keeps the instance out of service. Parses the stored document only if the instance is not up. */
+    static boolean isTakenOut(Listed listed) {
+        return (listed.view().override() != null || listed.instance().spec().status() != Status.UP)
+                && listed.shown().override() != EurekaStatus.UNKNOWN;
+    }
+
+    boolean isShared(Listed listed) {
+        return shared.contains(listed.name().id());
+    }
+
+    /** Returns the overridden instances with the id of this one. If they change, the server may have changed this one's status too. */
+    Set<Listed.Name> overriddenWith(Listed listed) {
+        return overridden.getOrDefault(listed.name().id(), Set.of());
+    }
+
+    /** Returns true if the server may hold an override under this shared id for one of its own clients. */
+    boolean hasOverriddenCopy(Listed listed) {
+        return overriddenCopies.contains(listed.name().id());
+    }
+}
