@@ -92,6 +92,17 @@ record EurekaInstance(ObjectNode json, boolean copy) {
         return withMetadata(metadata);
     }
 
+    /** Netflix' client uses {@code HOST:PORT} if no VIP is configured. */
+    EurekaInstance withoutDefaultVips() {
+        return with(next -> Map.of("vipAddress", "port", "secureVipAddress", "securePort")
+                .forEach((vip, port) -> {
+                    String byDefault = json.path("hostName").asText() + ':' + json.path(port).path("$").asInt();
+                    if (json.path(vip).asText().equals(byDefault)) {
+                        next.remove(vip);
+                    }
+                }));
+    }
+
     EurekaInstance dirtyAt(long millis) {
         return with(next -> next.put("lastDirtyTimestamp", Long.toString(millis)));
     }

@@ -6,6 +6,8 @@ import static com.linecorp.armeria.common.HttpStatus.OK;
 import static io.serviceregistry.node.eureka.EurekaStatus.UNKNOWN;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.serviceregistry.node.service.DeniedException;
+import io.serviceregistry.node.door.Failures;
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceView;
@@ -24,9 +26,19 @@ import org.jspecify.annotations.Nullable;
  * @param ofPeer true when a Eureka server replicates the call
  */
 record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
+    /** A VIP that the caller may not use fails the registration, unless it is only the default that the client library has filled in. */
     CompletableFuture<HttpStatus> register(EurekaInstance given, long nowMillis) {
+        return registerWithVips(given, nowMillis).exceptionallyCompose(failure -> {
+            EurekaInstance without = given.withoutDefaultVips();
+            return Failures.cause(failure) instanceof DeniedException && !without.equals(given)
+                    ? registerWithVips(without, nowMillis)
+                    : CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    private CompletableFuture<HttpStatus> registerWithVips(EurekaInstance given, long nowMillis) {
         EurekaInstance fresh = (ofPeer ? given.replicated() : given).registeredAt(nowMillis);
-        return stored.decide(found -> {
+        return stored.decide(Vips.aliasesOf(given), found -> {
             Instance there = found.map(InstanceView::instance).orElse(null);
             if (ofPeer && peers.isCancelled(stored.key(), given.dirtyMillis())) {
                 return completedFuture(OK);

@@ -3,6 +3,7 @@ package io.serviceregistry.node.eureka;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import java.util.List;
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.core.model.Instance;
@@ -55,21 +56,26 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
 
     /** By a linearizable view: a node that is behind takes no instance for unknown. */
     CompletableFuture<HttpStatus> decide(Decision decision) {
-        return decide(decision, MAX_ATTEMPTS);
+        return decide(List.of(), decision);
     }
 
-    private CompletableFuture<HttpStatus> decide(Decision decision, int attempts) {
+    /** The same for a registration, whose caller also needs the permission for each of its VIPs. */
+    CompletableFuture<HttpStatus> decide(List<String> vips, Decision decision) {
+        return decide(vips, decision, MAX_ATTEMPTS);
+    }
+
+    private CompletableFuture<HttpStatus> decide(List<String> vips, Decision decision, int attempts) {
         return useCases.discovery()
-                .findForOwner(caller, key, ReadOptions.LINEARIZABLE)
+                .findForOwner(caller, key, vips, ReadOptions.LINEARIZABLE)
                 .thenCompose(decision::on)
                 .exceptionallyCompose(failure ->
-                        attempts > 1 && isOvertaken(failure) ? decide(decision, attempts - 1) : failedFuture(failure));
+                        attempts > 1 && isOvertaken(failure) ? decide(vips, decision, attempts - 1) : failedFuture(failure));
     }
 
     /** The usual heartbeat waits for no reader: this node's view names the lease, and the log says whether it still holds. */
     CompletableFuture<HttpStatus> renewOrDecide(Predicate<Instance> isUsual, Decision otherwise) {
         return useCases.discovery()
-                .findForOwner(caller, key, LOCAL)
+                .findForOwner(caller, key, List.of(), LOCAL)
                 .thenCompose(found -> found.map(InstanceView::instance)
                         .filter(isUsual)
                         .map(there -> renew(there)

@@ -1,5 +1,8 @@
 package io.serviceregistry.node.eureka;
 
+import io.serviceregistry.node.service.InvalidFieldException;
+import java.util.regex.Pattern;
+import java.util.List;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -10,6 +13,11 @@ import java.util.stream.Stream;
 /** The VIPs of each service, secure or not, so that a question for one looks into few services. Thread-safe. */
 final class Vips {
     private static final int BYTES_OF_A_NAME = 128;
+
+    /** Each is a permission to check, and an entry in the report of missing permissions. */
+    private static final int MAX_ALIASES = 128;
+
+    private static final Pattern PORT = Pattern.compile("(?<=.):\\d+$");
 
     private record OfService(long revision, Set<String> vips) {}
 
@@ -22,6 +30,19 @@ final class Vips {
     /** Those in one field of an instance, which has commas between them. */
     static Stream<String> in(EurekaInstance instance, String field) {
         return Stream.of(instance.json().path(field).asText().split(",")).map(String::strip);
+    }
+
+    /** Returns the names that an instance answers for through its VIPs, secure or not. {@code payments:7001} answers for {@code payments}. */
+    static List<String> aliasesOf(EurekaInstance instance) {
+        List<String> aliases = Stream.concat(in(instance, "vipAddress"), in(instance, "secureVipAddress"))
+                .filter(vip -> !vip.isEmpty())
+                .map(vip -> PORT.matcher(vip).replaceFirst(""))
+                .distinct()
+                .toList();
+        if (aliases.size() > MAX_ALIASES) {
+            throw InvalidFieldException.noting("vipAddress", aliases.size() + " VIPs", "at most " + MAX_ALIASES);
+        }
+        return aliases;
     }
 
     /** {@code revision} is that of the service's last change in the view. */

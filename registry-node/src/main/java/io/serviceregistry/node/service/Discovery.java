@@ -130,11 +130,20 @@ public final class Discovery {
                         .orElseThrow(() -> new InstanceNotFoundException(key, from)));
     }
 
-    /** An instance for one who may register it, in whichever letter case its service has. It counts as a renewal. */
+    /**
+     * An instance for one who may register it, in whichever letter case its service has. It counts as a renewal.
+     *
+     * @param aliases the {@link Aliases} that the caller is about to register for the instance, and must be allowed to use
+     */
     public CompletableFuture<Optional<InstanceView>> findForOwner(
-            Caller caller, InstanceKey instance, ReadOptions read) {
+            Caller caller, InstanceKey instance, List<String> aliases, ReadOptions read) {
         InstanceKey key = InstanceRules.key("key", instance);
-        Pass pass = reads.admission().admit(caller, Action.RENEW, Need.of(Verb.REGISTER, key.service()));
+        Need[] needs = Stream.concat(
+                        Stream.of(Need.of(Verb.REGISTER, key.service())),
+                        aliases.stream().map(alias -> Aliases.need(key.service().namespace(), alias)))
+                .distinct()
+                .toArray(Need[]::new);
+        Pass pass = reads.admission().admit(caller, Action.RENEW, needs);
         return reads.view(pass, read)
                 .thenApply(from -> from.view()
                         .find(key)

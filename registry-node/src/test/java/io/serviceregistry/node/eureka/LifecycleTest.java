@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.model.Endpoint;
@@ -279,6 +280,40 @@ class LifecycleTest {
                 .isEqualTo(401);
         assertThat(client.send("PUT", "/apps/ORDERS/a", "").headers())
                 .containsEntry("www-authenticate", List.of("Basic realm=\"registry\""));
+    }
+
+    @Test
+    void aVipNeedsThePermissionOfTheNameThatItAnswersFor() {
+        door.apply(Gates.grant("alpha", Gates.rule(Verb.REGISTER, "alpha-*"), Gates.rule(Verb.REGISTER, "shop")));
+        door.apply(new SetClosed(true));
+        EurekaClient alpha = client.showing(Gates.token("alpha"));
+        alpha.register("ALPHA-X/a", "'vipAddress': 'ALPHA-X, alpha-y,', 'secureVipAddress': 'Shop:443'");
+        long revision = door.revision();
+
+        for (String field : List.of("vipAddress", "secureVipAddress")) {
+            for (String vip : List.of("payments", "PAYMENTS", "alpha-x, payments", "payments:80", "paymentſ")) {
+                JsonNode instance = EurekaClient.instance("ALPHA-X/a", "'%s': '%s'".formatted(field, vip));
+                Answer answer = alpha.send("POST", "/apps/ALPHA-X", instance.toString());
+                assertThat(answer.status()).as(vip).isEqualTo(403);
+                assertThat(answer.body()).contains("REGISTER on default/payments");
+                String batch = "{\"replicationList\": [{\"action\": \"Register\", \"instanceInfo\": " + instance + "}]}";
+                assertThat(alpha.send("POST", "/peerreplication/batch", batch).status()).isEqualTo(403);
+            }
+        }
+        assertThat(door.revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void aDefaultVipThatIsNotPermittedIsLeftOut() {
+        client.register("ORDERS/open", "'vipAddress': 'h1:8080'");
+        door.apply(Gates.grant("orders", Gates.rule(Verb.REGISTER, "orders"), Gates.rule(Verb.DISCOVER, "*")));
+        door.apply(new SetClosed(true));
+        EurekaClient owner = client.showing(Gates.token("orders"));
+
+        owner.register("ORDERS/closed", "'vipAddress': 'h1:8080'");
+
+        assertThat(owner.get("/apps").all("instanceId")).containsExactly("closed", "open");
+        assertThat(owner.get("/vips/h1:8080").all("instanceId")).containsExactly("open");
     }
 
     @Test
