@@ -96,7 +96,9 @@ record EurekaInstance(ObjectNode json, boolean copy) {
     EurekaInstance withoutDefaultVips() {
         return with(next -> Map.of("vipAddress", "port", "secureVipAddress", "securePort")
                 .forEach((vip, port) -> {
-                    String byDefault = json.path("hostName").asText() + ':' + json.path(port).path("$").asInt();
+                    String byDefault = json.path("hostName").asText()
+                            + ':'
+                            + json.path(port).path("$").asInt();
                     if (json.path(vip).asText().equals(byDefault)) {
                         next.remove(vip);
                     }

@@ -6,11 +6,11 @@ import static com.linecorp.armeria.common.HttpStatus.OK;
 import static io.serviceregistry.node.eureka.EurekaStatus.UNKNOWN;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.serviceregistry.node.service.DeniedException;
-import io.serviceregistry.node.door.Failures;
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.service.DeniedException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -1,7 +1,5 @@
 package io.serviceregistry.node.eureka;
 
-import java.util.stream.Collectors;
-import java.util.Set;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.eureka.Listed.Name;
@@ -14,8 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -141,7 +141,11 @@ final class Outbox {
         boolean taken = last.registration() == Registration.TAKEN && status != HttpStatus.NOT_FOUND.code() && !hidden;
         told.put(
                 listed.name(),
-                new Told(listed, taken ? Registration.TAKEN : Registration.UNSURE, last.overriddenWith(), nextHeartbeatNanos(listed)));
+                new Told(
+                        listed,
+                        taken ? Registration.TAKEN : Registration.UNSURE,
+                        last.overriddenWith(),
+                        nextHeartbeatNanos(listed)));
     }
 
     /** Cancels what is not among these. A server cancels whatever has the id, but answers a heartbeat with 409 when that is newer. */
@@ -176,9 +180,7 @@ final class Outbox {
     }
 
     private List<Integer> send(List<Listed> batch, Function<Listed, ObjectNode> call) throws IOException {
-        return batch.isEmpty()
-                ? List.of()
-                : peer.send(batch.stream().map(call).toList());
+        return batch.isEmpty() ? List.of() : peer.send(batch.stream().map(call).toList());
     }
 
     private boolean isNews(Listed listed, SharedIds ids) {

@@ -78,13 +78,15 @@ final class PeerLink {
         List<Listed> asked = List.copyOf(errands); // before the view, which then has what they are about
         SortedMap<Listed.Name, Listed> all = Listed.all(local.view().instances(any -> true));
         Outbox once = outbox(asked.stream().filter(Listed::deleted));
-        once.register(asked.stream()
-                .filter(errand -> !errand.deleted())
-                .map(Listed::name)
-                .distinct()
-                .map(all::get)
-                .filter(Objects::nonNull)
-                .toList(), new SharedIds(all.values()));
+        once.register(
+                asked.stream()
+                        .filter(errand -> !errand.deleted())
+                        .map(Listed::name)
+                        .distinct()
+                        .map(all::get)
+                        .filter(Objects::nonNull)
+                        .toList(),
+                new SharedIds(all.values()));
         once.cancelAllBut(all);
         asked.forEach(done -> errands.remove());
     }

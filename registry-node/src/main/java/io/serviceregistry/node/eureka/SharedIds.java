@@ -18,7 +18,10 @@ final class SharedIds {
 
     SharedIds(Collection<Listed> all) {
         Set<String> seen = new HashSet<>();
-        all.stream().map(listed -> listed.name().id()).filter(id -> !seen.add(id)).forEach(shared::add);
+        all.stream()
+                .map(listed -> listed.name().id())
+                .filter(id -> !seen.add(id))
+                .forEach(shared::add);
         for (Listed listed : all) {
             String id = listed.name().id();
             if (shared.contains(id) && isTakenOut(listed)) {

@@ -3,7 +3,6 @@ package io.serviceregistry.node.eureka;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import java.util.List;
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.core.model.Instance;
@@ -19,6 +18,7 @@ import io.serviceregistry.node.service.InstanceUpdate;
 import io.serviceregistry.node.service.ReadOptions;
 import io.serviceregistry.node.service.RejectedException;
 import io.serviceregistry.node.service.UseCases;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -68,8 +68,9 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
         return useCases.discovery()
                 .findForOwner(caller, key, vips, ReadOptions.LINEARIZABLE)
                 .thenCompose(decision::on)
-                .exceptionallyCompose(failure ->
-                        attempts > 1 && isOvertaken(failure) ? decide(vips, decision, attempts - 1) : failedFuture(failure));
+                .exceptionallyCompose(failure -> attempts > 1 && isOvertaken(failure)
+                        ? decide(vips, decision, attempts - 1)
+                        : failedFuture(failure));
     }
 
     /** The usual heartbeat waits for no reader: this node's view names the lease, and the log says whether it still holds. */

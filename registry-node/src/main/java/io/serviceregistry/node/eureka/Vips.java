@@ -1,13 +1,13 @@
 package io.serviceregistry.node.eureka;
 
-import io.serviceregistry.node.service.InvalidFieldException;
-import java.util.regex.Pattern;
-import java.util.List;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.service.InvalidFieldException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The VIPs of each service, secure or not, so that a question for one looks into few services. Thread-safe. */

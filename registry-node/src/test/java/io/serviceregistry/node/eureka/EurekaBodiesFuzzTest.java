@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.xml.sax.InputSource;
-import javax.xml.parsers.DocumentBuilderFactory;
-import java.io.StringReader;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
@@ -15,14 +12,17 @@ import com.linecorp.armeria.common.RequestHeaders;
 import io.serviceregistry.node.service.InvalidFieldException;
 import io.serviceregistry.node.testkit.Fuzz;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.xml.sax.InputSource;
 
 /** Bodies as they come, and that no registration can spoil a list for its readers. */
 class EurekaBodiesFuzzTest {

@@ -3,13 +3,6 @@ package io.serviceregistry.node.eureka;
 import static io.serviceregistry.node.eureka.TestedEureka.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.xml.sax.InputSource;
-import org.w3c.dom.NodeList;
-import org.w3c.dom.Node;
-import javax.xml.parsers.DocumentBuilderFactory;
-import java.util.stream.Stream;
-import java.util.SortedMap;
-import java.io.StringReader;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.serviceregistry.node.core.access.Verb;
@@ -24,19 +17,26 @@ import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualScheduler;
 import io.serviceregistry.node.testkit.Seeds;
+import java.io.StringReader;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.w3c.dom.Node;
+import org.w3c.dom.NodeList;
+import org.xml.sax.InputSource;
 
 /** What readers of the Eureka door get. */
 class FetchesTest {
@@ -87,7 +87,17 @@ class FetchesTest {
     @Test
     void aStrictXmlParserReadsAnyMetadataOfAnyProtocol() throws Exception {
         SortedMap<String, String> metadata = new TreeMap<>(Map.of("long", "<&>".repeat(500)));
-        Stream.of("git:commit", "aws:autoscaling:groupName", "xml:lang", "xmlns:a", "xmlns", ":", "a/b", "-1", "@a", "$")
+        Stream.of(
+                        "git:commit",
+                        "aws:autoscaling:groupName",
+                        "xml:lang",
+                        "xmlns:a",
+                        "xmlns",
+                        ":",
+                        "a/b",
+                        "-1",
+                        "@a",
+                        "$")
                 .forEach(key -> metadata.put(key, "]]>\r\n😀"));
         door.register(spec("billing/a").metadata(metadata));
         client.register("ORDERS/b", "'metadata': {'k:v': '\\u0000\\uffff', 'a b': '', '名': '1'}");

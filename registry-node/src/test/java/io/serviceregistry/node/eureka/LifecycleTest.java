@@ -296,8 +296,10 @@ class LifecycleTest {
                 Answer answer = alpha.send("POST", "/apps/ALPHA-X", instance.toString());
                 assertThat(answer.status()).as(vip).isEqualTo(403);
                 assertThat(answer.body()).contains("REGISTER on default/payments");
-                String batch = "{\"replicationList\": [{\"action\": \"Register\", \"instanceInfo\": " + instance + "}]}";
-                assertThat(alpha.send("POST", "/peerreplication/batch", batch).status()).isEqualTo(403);
+                String batch =
+                        "{\"replicationList\": [{\"action\": \"Register\", \"instanceInfo\": " + instance + "}]}";
+                assertThat(alpha.send("POST", "/peerreplication/batch", batch).status())
+                        .isEqualTo(403);
             }
         }
         assertThat(door.revision()).isEqualTo(revision);
