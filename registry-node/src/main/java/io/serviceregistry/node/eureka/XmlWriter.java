@@ -31,6 +31,10 @@ final class XmlWriter {
         }
         boolean isMetadata = name.equals("metadata");
         xml.append('<').append(name);
+        if (isMetadata && value.isObject() && value.isEmpty()) {
+            // As Eureka writes it. Without an attribute, Netflix' Jackson codec misreads the rest of the document.
+            xml.append(" class=\"java.util.Collections$EmptyMap\"");
+        }
         for (Map.Entry<String, JsonNode> field : value.properties()) {
             if (!isMetadata && field.getKey().startsWith("@")) {
                 xml.append(' ').append(field.getKey().substring(1)).append("=\"");

@@ -144,7 +144,7 @@ class RecordingsTest {
 
     private static List<String> tags(String xml) {
         return List.of(xml.replace("k:v", "k_.003av") // the real server's spelling breaks namespace-aware parsers
-                .replaceAll("<metadata class=.*/>", "<metadata></metadata>")
+                .replaceAll("(<metadata class=[^>]*)/>", "$1></metadata>")
                 .replaceAll("((?<!Dirty)Timestamp|versions__delta)>\\d+", "$1>")
                 .split("\\s*<", -1));
     }
