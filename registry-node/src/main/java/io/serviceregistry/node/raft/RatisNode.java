@@ -108,14 +108,19 @@ public final class RatisNode implements Electorate {
                 this::purgeLog);
         LowWaterMark lowWater = LowWaterMark.open(lowWaterFile(settings.storageDir()));
         TermOrderGuard order = TermOrderGuard.among(interceptors);
-        RatisStateMachine stateMachine =
-                new RatisStateMachine(settings.clusterId(), surroundings, snapshots, lowWater, reading, order);
         RaftGroupId groupId = RaftGroupId.valueOf(groupUuid(settings.clusterId()));
+        ConfigurationFile configurationFile = new ConfigurationFile(
+                settings.storageDir().resolve(groupId.getUuid().toString()));
+        configurationFile.recover();
+        RatisStateMachine stateMachine = new RatisStateMachine(
+                settings.clusterId(), surroundings, snapshots, lowWater, configurationFile, reading, order);
         this.names = new MemberNames(surroundings.movedTo());
         Parameters parameters = NodeRpc.parameters(names, surroundings.tls(), surroundings.clock());
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             builder.intercept(new DuplicateAppendGuard(this::division));
             builder.intercept(new UnforcedEntries(() -> division().getRaftLog()));
+            builder.intercept(new SnapshotConfigurationGuard(
+                    () -> consensus().commitIndex(), configurationFile, surroundings.faults()));
             builder.intercept(new LateChunks(() -> division().getInfo().getCurrentTerm()));
             interceptors.forEach(builder::intercept);
             return RaftTls.secure(RaftPort.limit(builder, surroundings.room()), surroundings.tls());

@@ -51,12 +51,12 @@ final class RatisStateMachine extends BaseStateMachine {
     private final BackgroundSnapshots snapshots;
     private final FaultHandler faults;
     private final LowWaterMark lowWater;
+    private final ConfigurationFile configurationFile;
     private @Nullable SnapshotInstall install;
     private final EntryReading reading;
     private final TermOrderGuard order;
     private final CommittedEntries entries = new CommittedEntries();
     private volatile RaftServer.@Nullable Division division;
-    private volatile @Nullable RaftStorage stored;
     private volatile @Nullable VoteFile votes;
     private volatile long configurationTerm;
     private volatile long readyTerm;
@@ -66,12 +66,14 @@ final class RatisStateMachine extends BaseStateMachine {
             RaftSurroundings surroundings,
             BackgroundSnapshots snapshots,
             LowWaterMark lowWater,
+            ConfigurationFile configurationFile,
             EntryReading reading,
             TermOrderGuard order) {
         this.clusterId = clusterId;
         this.applier = surroundings.applier();
         this.snapshots = snapshots;
         this.lowWater = lowWater;
+        this.configurationFile = configurationFile;
         this.faults = surroundings.faults();
         this.storage = new SnapshotDirectory(snapshots::sending);
         this.reading = reading;
@@ -93,7 +95,6 @@ final class RatisStateMachine extends BaseStateMachine {
 
     private void open(RaftServer server, RaftServer.Division division, RaftStorage raftStorage) throws IOException {
         StoredFiles.makeDurable(raftStorage);
-        stored = raftStorage;
         votes = VoteFile.install(
                 raftStorage, server.getId(), () -> order.awaitEntries(new Campaign(division)::isOn), faults);
         RaftStorageDirectory directory = raftStorage.getStorageDir();
@@ -263,12 +264,14 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         configurationTerm = term;
-        if (stored != null) {
-            try {
-                StoredFiles.requireMembership(stored, index);
-            } catch (IOException e) {
-                faults.onDiskFailure("the membership cannot be written", e);
-            }
+        try {
+            configurationFile.afterWrite(LogEntryProto.newBuilder()
+                    .setTerm(term)
+                    .setIndex(index)
+                    .setConfigurationEntry(configuration)
+                    .build());
+        } catch (IOException e) {
+            faults.onDiskFailure("the membership cannot be written", e);
         }
     }
 

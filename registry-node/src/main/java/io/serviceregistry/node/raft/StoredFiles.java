@@ -1,14 +1,12 @@
 package io.serviceregistry.node.raft;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
@@ -51,23 +49,6 @@ final class StoredFiles {
             }
             channel.force(true);
         }
-    }
-
-    /**
-     * Makes sure of the membership that Ratis has just written, and of its name. It only logs when it fails to.
-     *
-     * @throws IOException when the file does not hold that entry or a later one
-     */
-    static void requireMembership(RaftStorage storage, long index) throws IOException {
-        Path file = storage.getStorageDir().getCurrentDir().toPath().resolve("raft-meta.conf");
-        try (InputStream in = Files.newInputStream(file)) {
-            LogEntryProto found = LogEntryProto.parseFrom(in);
-            if (found.getIndex() < index) {
-                throw new IOException(file + " holds the membership of entry " + found.getIndex() + " (expected: >= "
-                        + index + "): it was not written");
-            }
-        }
-        forceDirectoryOf(file);
     }
 
     /** Makes the name of a file survive a loss of power. */

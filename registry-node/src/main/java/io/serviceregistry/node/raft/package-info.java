@@ -21,6 +21,10 @@
  *       <td>LostAnswersClusterTest</td><td>-</td></tr>
  *   <tr><td>A retransmitted append reverts a later membership change</td><td>{@link DuplicateAppendGuard}</td>
  *       <td>DuplicateAppendClusterTest</td><td>-</td></tr>
+ *   <tr><td>The first append after a snapshot restores the members from before the snapshot</td>
+ *       <td>{@link SnapshotConfigurationGuard}</td><td>MembersAfterSnapshotClusterTest</td><td>-</td></tr>
+ *   <tr><td>Two threads write {@code raft-meta.conf} without a lock, and after a snapshot it is written too late</td>
+ *       <td>{@link ConfigurationFile}</td><td>ConfigurationFileTest, MembersAfterSnapshotClusterTest</td><td>-</td></tr>
  *   <tr><td>A late chunk of a snapshot brings former members back</td><td>{@link LateChunks}</td>
  *       <td>LateChunksClusterTest</td><td>-</td></tr>
  *   <tr><td>A follower that got a chunk of a snapshot out of its place never stands again</td><td>{@link ChunkOrder}</td>

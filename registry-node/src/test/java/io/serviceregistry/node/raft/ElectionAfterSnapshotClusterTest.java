@@ -7,9 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import io.serviceregistry.node.codec.SnapshotFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,9 +19,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChu
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
-import org.apache.ratis.util.MD5FileUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,24 +98,12 @@ class ElectionAfterSnapshotClusterTest {
 
     /** In one chunk, with a configuration of which the others are no part. */
     private InstallSnapshotRequestProto.Builder wholeSnapshot() throws IOException {
-        Path file = directory.resolve("snapshot." + TERM + '_' + INDEX);
-        SnapshotFile.write(file, Snapshots.image(TERM, INDEX), RaftMembers.CLUSTER);
-        ByteString content = ByteString.copyFrom(Files.readAllBytes(file));
-        InstallSnapshotRequestProto.Builder chunk = chunk(
-                0,
-                FileChunkProto.newBuilder()
-                        .setFilename("sm/" + file.getFileName())
-                        .setTotalSize(content.size())
-                        .setFileDigest(ByteString.copyFrom(
-                                MD5FileUtil.computeMd5ForFile(file.toFile()).getDigest()))
-                        .setData(content)
-                        .setDone(true));
-        chunk.getSnapshotChunkBuilder().setDone(true);
-        return chunk.setLastRaftConfigurationLogEntryProto(LogEntryProto.newBuilder()
-                .setTerm(TERM)
-                .setIndex(INDEX - 1)
-                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
-                        .addPeers(RaftPeers.of(group.all()).get(0).getRaftPeerProto())));
+        return Snapshots.inOneChunk(directory, TERM, INDEX)
+                .setLastRaftConfigurationLogEntryProto(LogEntryProto.newBuilder()
+                        .setTerm(TERM)
+                        .setIndex(INDEX - 1)
+                        .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                                .addPeers(RaftPeers.of(group.all()).get(0).getRaftPeerProto())));
     }
 
     private static InstallSnapshotRequestProto.Builder chunk(int index, FileChunkProto.Builder part) {

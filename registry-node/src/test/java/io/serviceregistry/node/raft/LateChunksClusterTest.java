@@ -2,16 +2,13 @@ package io.serviceregistry.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.FileChunkProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,12 +20,15 @@ class LateChunksClusterTest {
     private static final Duration NEVER = Duration.ofHours(1);
     private static final long TERM = 7;
 
+    @TempDir
+    private Path directory;
+
     private RaftMembers group;
     private PlayedMembers leader;
     private RaftMember follower;
 
     @BeforeEach
-    void start(@TempDir Path directory) {
+    void start() {
         group = new RaftMembers(directory, 3);
         leader = new PlayedMembers(group, "n1");
         follower = new RaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), RatisNode.guards("n1"));
@@ -41,7 +41,7 @@ class LateChunksClusterTest {
     }
 
     @Test
-    void aDeposedLeaderChangesNoMembers() {
+    void aDeposedLeaderChangesNoMembers() throws IOException {
         append(List.of());
 
         install(TERM - 1, members(1, 0));
@@ -50,7 +50,7 @@ class LateChunksClusterTest {
     }
 
     @Test
-    void aChunkDoesNotTakeBackWhatEntriesOfItsLeaderHaveSaidSince() {
+    void aChunkDoesNotTakeBackWhatEntriesOfItsLeaderHaveSaidSince() throws IOException {
         append(List.of(members(2, 0), members(3, 1)));
 
         install(TERM, members(2, 0));
@@ -59,7 +59,7 @@ class LateChunksClusterTest {
     }
 
     @Test
-    void aLaterLeaderSaysWhoTheMembersAre() {
+    void aLaterLeaderSaysWhoTheMembersAre() throws IOException {
         append(List.of(members(2, 0), members(3, 1)));
 
         install(TERM + 1, members(2, 0));
@@ -75,14 +75,9 @@ class LateChunksClusterTest {
                 .succeedsWithin(LONG);
     }
 
-    private void install(long term, LogEntryProto members) {
-        assertThat(leader.install(InstallSnapshotRequestProto.newBuilder()
-                        .setLeaderTerm(term)
-                        .setLastRaftConfigurationLogEntryProto(members)
-                        .setSnapshotChunk(SnapshotChunkProto.newBuilder()
-                                .setRequestId("install")
-                                .setTermIndex(TermIndex.valueOf(term, 50).toProto())
-                                .addFileChunks(FileChunkProto.newBuilder().setFilename("sm/part")))))
+    private void install(long term, LogEntryProto members) throws IOException {
+        assertThat(leader.install(
+                        Snapshots.inOneChunk(directory, term, 50).setLastRaftConfigurationLogEntryProto(members)))
                 .succeedsWithin(LONG);
     }
 

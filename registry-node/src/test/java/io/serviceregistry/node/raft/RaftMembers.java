@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 
 /** The addresses and settings of a group of members on the loopback. */
 final class RaftMembers {
@@ -34,6 +36,25 @@ final class RaftMembers {
 
     List<Member> all() {
         return all;
+    }
+
+    /** Returns the log entry that makes the given members the voters. */
+    LogEntryProto configuration(long term, long index, String... voters) {
+        RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
+        RaftPeers.of(all.stream()
+                        .filter(member -> List.of(voters).contains(member.id()))
+                        .toList())
+                .forEach(peer -> configuration.addPeers(peer.getRaftPeerProto()));
+        return LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(configuration)
+                .build();
+    }
+
+    /** Returns the directory in which Ratis keeps the log and the snapshots of a member. */
+    Path groupDirectory(String nodeId) {
+        return directory.resolve(nodeId).resolve(RatisNode.groupUuid(CLUSTER).toString());
     }
 
     /** One of them is to start elsewhere from now on; returns where. */

@@ -6,6 +6,12 @@ import io.serviceregistry.node.core.state.StateImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.MD5FileUtil;
 
 /** Snapshots of an empty registry at some place in the log. */
 final class Snapshots {
@@ -34,6 +40,24 @@ final class Snapshots {
                 file.resolveSibling(file.getFileName() + ".md5"),
                 "0123456789abcdef0123456789abcdef *" + file.getFileName() + '\n');
         return file;
+    }
+
+    /** Returns the request that transfers a whole snapshot to a member of {@link RaftMembers}, in a single chunk. */
+    static InstallSnapshotRequestProto.Builder inOneChunk(Path directory, long term, long index) throws IOException {
+        Path file = directory.resolve("snapshot." + term + '_' + index);
+        SnapshotFile.write(file, image(term, index), RaftMembers.CLUSTER);
+        return InstallSnapshotRequestProto.newBuilder()
+                .setLeaderTerm(term)
+                .setSnapshotChunk(SnapshotChunkProto.newBuilder()
+                        .setRequestId("install")
+                        .setTermIndex(TermIndex.valueOf(term, index).toProto())
+                        .setDone(true)
+                        .addFileChunks(FileChunkProto.newBuilder()
+                                .setFilename("sm/" + file.getFileName())
+                                .setFileDigest(ByteString.copyFrom(MD5FileUtil.computeMd5ForFile(file.toFile())
+                                        .getDigest()))
+                                .setData(ByteString.copyFrom(Files.readAllBytes(file)))
+                                .setDone(true)));
     }
 
     static void flip(Path file, int bit) throws IOException {

@@ -1,14 +1,11 @@
 package io.serviceregistry.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
@@ -53,28 +50,5 @@ class StoredFilesTest {
 
         assertThat(open).hasBinaryContent(log);
         assertThat(empty).isEmptyFile();
-    }
-
-    @Test
-    void aMembershipThatWasWrittenIsThere() throws IOException {
-        writeMembership(5);
-
-        assertThatCode(() -> StoredFiles.requireMembership(storage, 5)).doesNotThrowAnyException();
-        assertThatCode(() -> StoredFiles.requireMembership(storage, 4)).doesNotThrowAnyException();
-    }
-
-    @Test
-    void aMembershipThatWasNotWrittenIsMissed() throws IOException {
-        assertThatThrownBy(() -> StoredFiles.requireMembership(storage, 5)).isInstanceOf(IOException.class);
-        writeMembership(4);
-        assertThatThrownBy(() -> StoredFiles.requireMembership(storage, 5))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("raft-meta.conf");
-    }
-
-    private void writeMembership(long index) throws IOException {
-        Files.write(
-                current.resolve("raft-meta.conf"),
-                LogEntryProto.newBuilder().setTerm(1).setIndex(index).build().toByteArray());
     }
 }

@@ -1,0 +1,95 @@
+package io.serviceregistry.node.raft;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps {@code raft-meta.conf}, the only record of the membership once the log is purged, at the newest configuration.
+ *
+ * <p>In Ratis 3.3.0 two threads write that file through one temporary file, without a lock: the one that applies entries, and the one
+ * that installs a snapshot. An older configuration can replace a newer one, the two can be mixed, and a failure is only logged. Ratis
+ * also writes the file after it has installed the snapshot, so a crash in between leaves the new state with the old members.
+ *
+ * <p>Each of those writes is followed by {@link #afterWrite}, which repairs the file. A crash before the repair is covered by a second
+ * file, which {@link #beforeInstall} writes and {@link #recover} reads at the next start. Thread-safe; blocks on the disk.
+ */
+final class ConfigurationFile {
+    private final Path file;
+    private final Path received;
+    private final Path snapshots;
+    private @Nullable LogEntryProto newest;
+
+    /** @param group the directory of the Raft group, which need not exist yet */
+    ConfigurationFile(Path group) {
+        this.file = group.resolve("current").resolve("raft-meta.conf");
+        this.received = file.resolveSibling("raft-meta.conf.received");
+        this.snapshots = group.resolve("sm");
+    }
+
+    /** Completes an install that a crash interrupted. Must be called before Ratis reads the file. */
+    synchronized void recover() throws IOException {
+        Optional<LogEntryProto> ofSnapshot = read(received);
+        if (ofSnapshot.isPresent()) {
+            long index = ofSnapshot.get().getIndex();
+            boolean isStored =
+                    read(file).filter(stored -> stored.getIndex() >= index).isPresent();
+            if (!isStored && hasSnapshotFrom(index)) {
+                write(file, ofSnapshot.get());
+            }
+            Files.delete(received);
+        }
+    }
+
+    /** Saves the configuration of a snapshot that is about to be installed. */
+    synchronized void beforeInstall(LogEntryProto configuration) throws IOException {
+        write(received, configuration);
+    }
+
+    /** Ratis has tried to write this configuration. On return, the file durably holds it or a later one. */
+    synchronized void afterWrite(LogEntryProto configuration) throws IOException {
+        LogEntryProto expected =
+                newest == null || configuration.getIndex() >= newest.getIndex() ? configuration : newest;
+        newest = expected;
+        if (read(file).filter(expected::equals).isPresent()) {
+            StoredFiles.forceDirectoryOf(file);
+        } else {
+            write(file, expected);
+        }
+    }
+
+    private boolean hasSnapshotFrom(long index) throws IOException {
+        return Files.isDirectory(snapshots)
+                && SnapshotDirectory.files(snapshots).stream().anyMatch(each -> SnapshotDirectory.index(each) >= index);
+    }
+
+    /** Returns empty if the file is missing or holds no configuration. */
+    private static Optional<LogEntryProto> read(Path path) throws IOException {
+        try {
+            return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(path)))
+                    .filter(LogEntryProto::hasConfigurationEntry);
+        } catch (NoSuchFileException | InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void write(Path target, LogEntryProto configuration) throws IOException {
+        Path temporary = file.resolveSibling("raft-meta.conf.new"); // Ratis uses .tmp
+        Files.write(
+                temporary,
+                configuration.toByteArray(),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.SYNC);
+        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        StoredFiles.forceDirectoryOf(target);
+    }
+}
