@@ -45,10 +45,11 @@ final class PromptCommitAppender extends GrpcLogAppender {
             return null;
         }
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || hasNews());
-        if (request != null) {
-            announced = Math.max(announced, request.getLeaderCommit());
+        if (request == null) {
+            return null;
         }
-        return request;
+        announced = Math.max(announced, request.getLeaderCommit());
+        return CommitIndexGuard.limit(request);
     }
 
     @Override

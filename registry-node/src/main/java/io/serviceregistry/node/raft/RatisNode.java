@@ -119,6 +119,7 @@ public final class RatisNode implements Electorate {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             builder.intercept(new DuplicateAppendGuard(this::division));
             builder.intercept(new UnforcedEntries(() -> division().getRaftLog()));
+            builder.intercept(new CommitIndexGuard());
             builder.intercept(new SnapshotConfigurationGuard(
                     () -> consensus().commitIndex(), configurationFile, surroundings.faults()));
             builder.intercept(new LateChunks(() -> division().getInfo().getCurrentTerm()));

@@ -21,6 +21,8 @@
  *       <td>LostAnswersClusterTest</td><td>-</td></tr>
  *   <tr><td>A retransmitted append reverts a later membership change</td><td>{@link DuplicateAppendGuard}</td>
  *       <td>DuplicateAppendClusterTest</td><td>-</td></tr>
+ *   <tr><td>A request without a previous entry commits an entry that it has not matched, such as entry 0 of a former leader</td>
+ *       <td>{@link CommitIndexGuard}</td><td>CommitIndexClusterTest</td><td>-</td></tr>
  *   <tr><td>The first append after a snapshot restores the members from before the snapshot</td>
  *       <td>{@link SnapshotConfigurationGuard}</td><td>MembersAfterSnapshotClusterTest</td><td>-</td></tr>
  *   <tr><td>Two threads write {@code raft-meta.conf} without a lock, and after a snapshot it is written too late</td>
