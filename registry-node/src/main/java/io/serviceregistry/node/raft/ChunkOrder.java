@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft;
 
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -9,6 +10,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Shows Ratis a chunk of a snapshot only when the one before it was taken.
@@ -18,12 +21,25 @@ import org.jspecify.annotations.Nullable;
  * follower calls no election: it would never stand again. Leaders send a few chunks ahead, so each failure of one is followed by such
  * ones, and a leader that begins anew may be overtaken by what is left of its former try.
  *
- * <p>A leader whose call is refused sends the snapshot again from the beginning. To stand behind {@link TermOrderGuard}, which lets
+ * <p>A {@link SnapshotTransfer} may continue on a new call. If it repeats a chunk there, the rejection names the chunk that is expected.
+ * After any other rejection the leader sends the snapshot again from the beginning. To stand behind {@link TermOrderGuard}, which lets
  * one chunk in at a time.
  */
 final class ChunkOrder implements ServerInterceptor {
-    /** The call whose first chunk came last. */
-    private volatile @Nullable Object arriving;
+    private static final Logger LOG = LoggerFactory.getLogger(ChunkOrder.class);
+    private static final Metadata.Key<String> EXPECTED_CHUNK =
+            Metadata.Key.of("registry-expected-chunk", Metadata.ASCII_STRING_MARSHALLER);
+
+    private record Expected(String requestId, int index) {}
+
+    /** The next chunk of the transfer whose first chunk came last; null if Ratis has failed to take one. */
+    private volatile @Nullable Expected expected;
+
+    /** Returns the index of the chunk that the trailers of a rejection ask for, or 0 if they name none. */
+    static int expectedChunk(@Nullable Metadata trailers) {
+        String index = trailers == null ? null : trailers.get(EXPECTED_CHUNK);
+        return index == null ? 0 : Integer.parseInt(index);
+    }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -34,24 +50,19 @@ final class ChunkOrder implements ServerInterceptor {
 
             @Override
             public void onMessage(Q message) {
-                if (message instanceof InstallSnapshotRequestProto install && install.hasSnapshotChunk()) {
-                    if (install.getSnapshotChunk().getRequestIndex() == 0) {
-                        arriving = answered;
-                    }
-                    refuse(answered.closed || arriving != answered);
-                }
-                if (!refused) {
+                if (!(message instanceof InstallSnapshotRequestProto install && install.hasSnapshotChunk())) {
                     super.onMessage(message);
+                    return;
                 }
-            }
-
-            private void refuse(boolean refuse) {
-                if (refuse && !answered.closed) {
-                    answered.close(
-                            Status.FAILED_PRECONDITION.withDescription("another snapshot has begun to arrive"),
-                            new Metadata());
+                SnapshotChunkProto chunk = install.getSnapshotChunk();
+                refused |= answered.closed || !admit(install, answered);
+                if (!refused) {
+                    expected = null;
+                    super.onMessage(message);
+                    if (!answered.closed) {
+                        expected = new Expected(chunk.getRequestId(), chunk.getRequestIndex() + 1);
+                    }
                 }
-                refused |= refuse;
             }
 
             @Override
@@ -61,6 +72,31 @@ final class ChunkOrder implements ServerInterceptor {
                 }
             }
         };
+    }
+
+    /** Returns whether the chunk is the first or the expected one, and closes the call if it is not. */
+    private boolean admit(InstallSnapshotRequestProto install, ServerCall<?, ?> call) {
+        SnapshotChunkProto chunk = install.getSnapshotChunk();
+        if (chunk.getRequestIndex() == 0) {
+            LOG.info(
+                    "Receiving snapshot {} ({} bytes) from {}",
+                    chunk.getTermIndex().getIndex(),
+                    chunk.getTotalSize(),
+                    install.getServerRequest().getRequestorId().toStringUtf8());
+            return true;
+        }
+        Expected now = expected;
+        Metadata trailers = new Metadata();
+        if (now != null && now.requestId().equals(chunk.getRequestId())) {
+            if (now.index() == chunk.getRequestIndex()) {
+                return true;
+            }
+            trailers.put(EXPECTED_CHUNK, Integer.toString(now.index()));
+        }
+        call.close(
+                Status.FAILED_PRECONDITION.withDescription("chunk " + chunk.getRequestIndex() + " is out of order"),
+                trailers);
+        return false;
     }
 
     /** Knows whether the call was closed, which Ratis does when it has not taken a chunk. */

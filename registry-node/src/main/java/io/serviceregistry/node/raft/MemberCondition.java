@@ -8,7 +8,7 @@ package io.serviceregistry.node.raft;
  * @param ready it leads, and has committed and applied an entry of its own term
  * @param knowsLeader it has heard of a leader of its term, itself included
  * @param term its term; 0 before the first election it has heard of
- * @param progress grows whenever an entry is committed or applied here
+ * @param progress grows whenever an entry is committed or applied here, or a follower catches up with this node
  */
 public record MemberCondition(
         Phase phase, boolean leads, boolean ready, boolean knowsLeader, long term, long progress) {

@@ -22,7 +22,11 @@ import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,12 +40,15 @@ final class NamedMembers implements GrpcServices {
 
     private final GrpcServicesImpl ratis;
     private final MemberNames names;
+    private final @Nullable SslContext tls;
+    private final ReplicationProgress progress = new ReplicationProgress();
     private final SilentMembers silent;
     private final ElectionRounds rounds;
 
     NamedMembers(
             GrpcServicesImpl ratis,
             MemberNames names,
+            @Nullable SslContext tls,
             ElectionRounds rounds,
             Clock clock,
             Duration requestTimeout,
@@ -49,12 +56,26 @@ final class NamedMembers implements GrpcServices {
         this.ratis = ratis;
         this.rounds = rounds;
         this.names = names;
+        this.tls = tls;
         this.silent = new SilentMembers(clock, requestTimeout, electionTimeout, this::hangUp);
     }
 
     /** The transport itself. */
     GrpcServicesImpl ratis() {
         return ratis;
+    }
+
+    ReplicationProgress progress() {
+        return progress;
+    }
+
+    /** Returns a new channel to a member, independent of those of Ratis. The caller shuts it down. */
+    ManagedChannel connect(RaftPeerId member) {
+        NettyChannelBuilder channel = NettyChannelBuilder.forTarget(names.target(member.toString()))
+                .proxyDetector(address -> null)
+                .disableRetry()
+                .directExecutor();
+        return (tls == null ? channel.usePlaintext() : channel.sslContext(tls)).build();
     }
 
     /** Has a leader look at what its followers have answered; to be called about once a second. */

@@ -15,6 +15,7 @@ import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.util.TimeDuration;
 
 /**
@@ -64,13 +65,15 @@ public final class NodeRpc implements RpcType {
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
+            SslContext toNodes = tls.mode().dialsTls() ? RaftContext.toNodes(tls) : null;
             return new NamedMembers(
                     GrpcServicesImpl.newBuilder()
                             .setServer(server)
                             .setCustomizer(customizer)
-                            .setServerSslContextForClient(tls.mode().dialsTls() ? RaftContext.toNodes(tls) : null)
+                            .setServerSslContextForClient(toNodes)
                             .build(),
                     names,
+                    toNodes,
                     new ElectionRounds(server),
                     clock,
                     duration(Rpc.requestTimeout(server.getProperties())),
@@ -79,7 +82,7 @@ public final class NodeRpc implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            return new PromptCommitAppender(server, state, follower);
+            return new PromptCommitAppender(server, state, follower, clock);
         }
 
         private static Duration duration(TimeDuration duration) {

@@ -1,7 +1,6 @@
 package io.serviceregistry.node.raft;
 
-import org.apache.ratis.grpc.server.GrpcLogAppender;
-import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import io.serviceregistry.node.time.Clock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -28,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Used by one thread, that of the appender, as Ratis' own; {@link #getWaitTimeMs} may be called by any.
  */
-final class PromptCommitAppender extends GrpcLogAppender {
+final class PromptCommitAppender extends CatchUpAppender {
     /** Ratis does not wake an appender when its follower has caught up with a commit index that others have made. */
     private static final long LOOK_MILLIS = 2;
 
     private volatile long announced = -1;
 
-    PromptCommitAppender(RaftServer.Division server, LeaderState leaderState, FollowerInfo follower) {
-        super(server, leaderState, follower);
+    PromptCommitAppender(RaftServer.Division server, LeaderState leaderState, FollowerInfo follower, Clock clock) {
+        super(server, leaderState, follower, clock);
     }
 
     @Override
@@ -48,13 +47,9 @@ final class PromptCommitAppender extends GrpcLogAppender {
         if (request == null) {
             return null;
         }
-        announced = Math.max(announced, request.getLeaderCommit());
-        return CommitIndexGuard.limit(request);
-    }
-
-    @Override
-    public GrpcServicesImpl getServerRpc() {
-        return ((NamedMembers) getServer().getRaftServer().getServerRpc()).ratis();
+        AppendEntriesRequestProto limited = CommitIndexGuard.limit(request);
+        announced = Math.max(announced, limited.getLeaderCommit());
+        return limited;
     }
 
     @Override
@@ -73,11 +68,6 @@ final class PromptCommitAppender extends GrpcLogAppender {
     private boolean isBehind() {
         long committed = committed();
         return committed > announced && committed > getFollower().getCommitIndex();
-    }
-
-    private boolean isAnswering() {
-        return getFollower().getLastRpcResponseTime().elapsedTimeMs()
-                < getServer().properties().minRpcTimeoutMs();
     }
 
     private long committed() {

@@ -177,11 +177,14 @@ public final class RatisNode implements Electorate {
         started = true;
         var unused = timer.scheduleWithFixedDelay(
                 () -> snapshotWriter.execute(raiseMark), MARK_MILLIS, MARK_MILLIS, TimeUnit.MILLISECONDS);
-        NamedMembers transport = (NamedMembers) server.getServerRpc();
         var listening =
                 timer.scheduleWithFixedDelay(election::look, LISTEN_MILLIS, LISTEN_MILLIS, TimeUnit.MILLISECONDS);
         var looks = timer.scheduleWithFixedDelay(
-                () -> transport.look(division), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                () -> transport().look(division), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private NamedMembers transport() {
+        return (NamedMembers) server.getServerRpc();
     }
 
     /** Beside the log and not in it: it must still be there when the log is gone. */
@@ -262,13 +265,14 @@ public final class RatisNode implements Electorate {
             case EXCEPTION, CLOSING, CLOSED -> MemberCondition.Phase.CLOSED;
         };
         boolean leads = phase == MemberCondition.Phase.MEMBER && info.isLeader();
+        long replicated = transport().progress().measure(leads ? disk.acknowledged() : Map.of());
         return new MemberCondition(
                 phase,
                 leads,
                 leads && info.isLeaderReady(),
                 consensus.leaderId().isPresent(),
                 info.getCurrentTerm(),
-                consensus.commitIndex() + consensus.appliedIndex());
+                consensus.commitIndex() + consensus.appliedIndex() + replicated);
     }
 
     /** Gives up leadership without naming a successor; works for a leader that is not ready, too. */

@@ -54,7 +54,9 @@ final class RatisProperties {
         Log.setPurgePreservationLogNum(properties, settings.preservedEntries());
         Log.setPurgeGap(properties, 1); // by files: a gap in entries would keep any number of files of large ones
         Log.Appender.setBufferByteLimit(properties, LARGEST_ENTRY);
-        Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("512KB"));
+        Log.Appender.setBufferElementLimit(
+                properties, 1_024); // bounds what Ratis reads beyond a batch of CatchUpAppender
+        Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SnapshotTransfer.CHUNK_BYTES));
         Log.Appender.setInstallSnapshotEnabled(properties, true);
         Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         // By default it backs off to five seconds, and would make a restarted node wait: its first answer, that it
@@ -102,12 +104,6 @@ final class RatisProperties {
         GrpcConfigKeys.Server.setPort(properties, settings.self().raft().port());
         GrpcConfigKeys.Server.setHeartbeatChannel(properties, true); // entries that wait must not hold up heartbeats
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 16);
-        // A leader holds each chunk of a snapshot that it sends in its heap until the time in which the follower may
-        // answer is over, answered or not: the product of these two. By default 24 s, in which a follower that goes on
-        // asking for another snapshot fills any heap. The last chunk is answered when the whole file has been read and
-        // forced; if that takes longer the leader sends again, and finds it installed.
-        GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(properties, 4);
-        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, seconds(2));
         GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf("4MB"));
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf("16MB"));
         RaftServerConfigKeys.ThreadPool.setProxyCached(properties, false);

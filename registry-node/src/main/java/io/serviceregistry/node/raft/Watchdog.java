@@ -12,7 +12,7 @@ package io.serviceregistry.node.raft;
  *   <li><b>Leads and is not ready</b>: Ratis can roll a follower's position back and forth for minutes, so that the leader's
  *       first entry never commits. Ratis itself deposes a leader that no majority answers, so whoever still leads is
  *       heard. It is asked to step down once; what it does not mend, a new start does. A leader that makes any progress,
- *       such as applying a long log after a restart, is not stuck.
+ *       such as applying a long log after a restart or sending a snapshot to a follower, is not stuck.
  *   <li><b>Left out</b>: the member waits to be taken in, or no election has ever reached it, although so many others answer
  *       that one could be held.
  * </ul>

@@ -31,6 +31,10 @@
  *       <td>LateChunksClusterTest</td><td>-</td></tr>
  *   <tr><td>A follower that got a chunk of a snapshot out of its place never stands again</td><td>{@link ChunkOrder}</td>
  *       <td>ElectionAfterSnapshotClusterTest</td><td>since RATIS-2148 and RATIS-2183</td></tr>
+ *   <tr><td>A snapshot times out on a slow link, and starts from the beginning after every failure</td>
+ *       <td>{@link SnapshotTransfer}, {@link SnapshotSender}</td><td>SlowLinkClusterTest, SnapshotTransferTest</td><td>-</td></tr>
+ *   <tr><td>Entries on a slow link hold up heartbeats, and are sent again while they are in flight</td>
+ *       <td>{@link CatchUpAppender}, {@link AppendStream}</td><td>SlowLinkClusterTest</td><td>-</td></tr>
  *   <tr><td>A candidate that was ordered to stand asks for votes again and again without a pre-vote</td><td>{@link ElectionRounds}</td>
  *       <td>CandidateClusterTest</td><td>-</td></tr>
  *   <tr><td>A thread that was held up after it had counted votes makes the node the leader of a later term</td>
@@ -99,6 +103,8 @@
  *       <td>A pre-vote, sent to others: it promises nothing and changes nothing here.</td></tr>
  *   <tr><td>{@code handleException} of the transport</td><td>{@link SilentMembers}</td>
  *       <td>It loses messages, which Raft allows.</td></tr>
+ *   <tr><td>{@code FollowerInfo.setSnapshotIndex}</td><td>{@link SnapshotSender}</td>
+ *       <td>As in Ratis' own transfer: the follower has installed the snapshot, or has committed its last entry.</td></tr>
  *   <tr><td>{@code getInfo}, {@code getRaftConf}, {@code getRaftLog}, {@code getRaftStorage}</td><td>many</td><td>They read.</td></tr>
  * </table>
  */

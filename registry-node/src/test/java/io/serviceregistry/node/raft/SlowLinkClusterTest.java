@@ -1,0 +1,107 @@
+package io.serviceregistry.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.testkit.Concurrently;
+import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.LongForm;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The only voter n1 adds n2, which it reaches over a slow link. */
+class SlowLinkClusterTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+    private static final int INSTANCE_BYTES = 100_000;
+    private static final long NO_SNAPSHOT = 100_000;
+
+    @TempDir
+    private Path directory;
+
+    private final List<RaftMember> running = new ArrayList<>();
+    private RaftMembers group;
+    private RaftMember leader;
+
+    @AfterEach
+    void stop() {
+        Concurrently.forEach(running, RaftMember::close);
+    }
+
+    @Test
+    void aSnapshotArrivesAlthoughNoConnectionLastsLongEnough() throws IOException {
+        startLeaderWithSnapshotOf(10);
+
+        RaftMember follower = addOver(new ThrottledLink(group.address("n2"), 1_000_000, 400_000), 10);
+
+        assertThat(follower.node().snapshotIndex()).isEqualTo(leader.node().snapshotIndex());
+    }
+
+    /** The transfer takes about 15 s. */
+    @Test
+    @LongForm
+    void aSnapshotThatMakesProgressDoesNotTimeOut() throws IOException {
+        startLeaderWithSnapshotOf(10);
+        long progress = leader.node().condition().progress();
+
+        RaftMember follower = addOver(new ThrottledLink(group.address("n2"), 70_000, Long.MAX_VALUE), 10);
+
+        assertThat(follower.node().snapshotIndex()).isEqualTo(leader.node().snapshotIndex());
+        assertThat(leader.node().condition().progress() - progress)
+                .as("the watchdog sees the chunks as progress")
+                .isGreaterThan(5 * INSTANCE_BYTES / SnapshotTransfer.CHUNK_BYTES);
+    }
+
+    /** A batch of 4 MB would take 10 s. */
+    @Test
+    @LongForm
+    void aLongLogThatMakesProgressDoesNotTimeOut() throws IOException {
+        startLeader(100, NO_SNAPSHOT);
+
+        addOver(new ThrottledLink(group.address("n2"), 400_000, Long.MAX_VALUE), 100);
+    }
+
+    private void startLeaderWithSnapshotOf(int instances) {
+        startLeader(instances, instances);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(leader.node().snapshotIndex()).isGreaterThanOrEqualTo(instances));
+    }
+
+    private void startLeader(int instances, long snapshotEntries) {
+        group = new RaftMembers(directory, 2);
+        leader = start("n1", group.all().subList(0, 1), snapshotEntries);
+        leader.lead();
+        for (int i = 1; i <= instances; i++) {
+            String value = i + "x".repeat(INSTANCE_BYTES);
+            assertThat(leader.propose(Fixtures.register(
+                            Fixtures.spec("payments/p" + i).withMetadata(Fixtures.metadata("filler", value)))))
+                    .succeedsWithin(PATIENCE);
+        }
+    }
+
+    private RaftMember addOver(ThrottledLink link, int instances) throws IOException {
+        try (link) {
+            RaftMember follower = start("n2", List.of(), NO_SNAPSHOT);
+            leader.hearsOfMove("n2", link.address());
+            var unused = leader.node().changeVoters(group.all().subList(0, 1), group.all());
+            await().atMost(PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(follower.knows("payments/p" + instances)).isTrue());
+            return follower;
+        }
+    }
+
+    private RaftMember start(String id, List<Member> voters, long snapshotEntries) {
+        RaftSettings settings = group.settings(id, ELECTION_TIMEOUT, ELECTION_TIMEOUT.multipliedBy(2), snapshotEntries);
+        RaftMember member = new RaftMember(settings, voters, RatisNode.guards(id));
+        running.add(member);
+        return member;
+    }
+}
