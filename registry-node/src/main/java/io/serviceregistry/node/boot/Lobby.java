@@ -72,7 +72,8 @@ final class Lobby {
                 config.cluster().id(), membership, List::of, told -> List.of(), supportedLevel);
         Rooms rooms = Rooms.of(config, clock);
         List<Door> doors = Stream.concat(
-                        Stream.of(new PeerServer(Listener.forPeers(config, tls, rooms), List.of(introductions))),
+                        Stream.of(new PeerServer(
+                                config.node().id(), Listener.forPeers(config, tls, rooms), List.of(introductions))),
                         Listener.forHttp(config, tls, rooms).stream()
                                 .map(listener -> new HttpServer(
                                         listener,

@@ -214,6 +214,7 @@ public final class Node {
         ClusterControl control =
                 new ClusterChanges(roster, raft.consensus(), raft, peers, membership, dialler, book, views);
         Door forNodes = new PeerServer(
+                config.node().id(),
                 Listener.forPeers(config, tls, rooms),
                 List.of(
                         new PeerGrpcService(

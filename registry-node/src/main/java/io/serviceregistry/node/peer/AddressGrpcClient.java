@@ -18,10 +18,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** Tells nodes where all are, over gRPC. */
 public final class AddressGrpcClient implements AddressCalls {
+    /** Any node may respond, so a link cannot tell that its name has moved on to another host. It is replaced after this time. */
+    private static final Duration MAX_LINK_AGE = Duration.ofSeconds(30);
+
     private final Origin origin;
     private final Tls tls;
     private final Clock clock;
     private final Map<Address, PeerLink> links = new HashMap<>();
+    private long renewedAtNanos;
     private boolean closed;
 
     /** Connects with the first call. */
@@ -30,12 +34,18 @@ public final class AddressGrpcClient implements AddressCalls {
                 Origin.newBuilder().setClusterId(clusterId).setNodeId(nodeId).build();
         this.tls = tls;
         this.clock = clock;
+        this.renewedAtNanos = clock.monotonicNanos();
     }
 
     @Override
     public synchronized void keep(Set<Address> addresses) {
+        long nowNanos = clock.monotonicNanos();
+        boolean renew = nowNanos - renewedAtNanos >= MAX_LINK_AGE.toNanos();
+        if (renew) {
+            renewedAtNanos = nowNanos;
+        }
         links.entrySet().removeIf(link -> {
-            boolean gone = !addresses.contains(link.getKey());
+            boolean gone = renew || !addresses.contains(link.getKey());
             if (gone) {
                 link.getValue().close();
             }

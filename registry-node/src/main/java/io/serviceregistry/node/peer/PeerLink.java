@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * most every {@link #RECONNECT_EVERY}, and one on which nothing was answered for {@link #SILENT_FOR}, although something was asked, is
  * left by the next call. That call may come long after the others have given up, when the node can be reached again: TCP, on the old
  * connection, still pauses for as long as it could not.
+ *
+ * <p>An error does not count as an answer: it may come from another node that has taken over the address. A new connection looks the
+ * name up again.
  */
 final class PeerLink {
     static final Duration RECONNECT_EVERY = Duration.ofMillis(200);
@@ -48,7 +51,7 @@ final class PeerLink {
     /** When the first call since the last answer began. */
     private @Nullable Long silentSinceNanos;
 
-    /** With TLS nobody but {@code nodeId} is taken at the other end, unless it is {@link Tls#ANY_NODE}. */
+    /** Only {@code nodeId} accepts the calls, unless it is {@link Tls#ANY_NODE}. */
     PeerLink(String nodeId, Address address, Tls tls, Clock clock) {
         this(nodeId, address, tls, clock, CONNECT_WITHIN);
     }
@@ -63,6 +66,7 @@ final class PeerLink {
             builder.usePlaintext();
         }
         this.channel = builder.nameResolverFactory(PeerResolver.of(address))
+                .intercept(RecipientGuard.addressedTo(nodeId))
                 .directExecutor() // whoever waits for an answer hands over by itself
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectWithin.toMillis()))
                 .flowControlWindow(GrpcPort.WINDOW_BYTES)
@@ -91,8 +95,8 @@ final class PeerLink {
 
             @Override
             public void onError(Throwable failure) {
-                if (Status.fromThrowable(failure).getCode() != Status.Code.DEADLINE_EXCEEDED) {
-                    answered(); // by that node, or by the system for it
+                if (Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE) {
+                    answered(); // there is no connection to leave
                 }
                 answer.completeExceptionally(failure);
             }

@@ -23,10 +23,11 @@ public final class PeerServer implements Door {
     private final Server server;
 
     /** A server that does not listen yet. */
-    public PeerServer(Listener listener, List<BindableService> services) {
+    public PeerServer(String nodeId, Listener listener, List<BindableService> services) {
         this.listener = listener;
         this.server = GrpcTls.server(
                         GrpcPort.OF_NODES, listener, CurrentContext.forNodes(listener.tls()), UnaryOperator.identity())
+                .intercept(new RecipientGuard(nodeId))
                 .intercept(new OriginGuard(listener.tls()))
                 .directExecutor() // nothing blocks, and a term asked for is a pulse of every read
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)

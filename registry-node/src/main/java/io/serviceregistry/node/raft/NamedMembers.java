@@ -171,7 +171,7 @@ final class NamedMembers implements GrpcServices {
         } catch (StatusRuntimeException e) {
             switch (e.getStatus().getCode()) {
                 case DEADLINE_EXCEEDED, CANCELLED -> silent.unanswered(voter);
-                default -> silent.answered(voter);
+                default -> silent.failed(voter, e.getStatus());
             }
             throw e;
         }

@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +19,9 @@ import org.slf4j.LoggerFactory;
  * the other side must greet, and it offers no way to set them. A connection that the kernel took in for a process that was
  * stopped, or whose packets were dropped for a while, can be mute for minutes after the member is back, and elections and
  * followers wait behind it.
+ *
+ * <p>A voter whose requests keep failing is treated alike. The connection may lead to another node that has taken over the address, and
+ * gRPC looks a name up again only when a connection fails. Without a connection, it waits up to two minutes between attempts.
  *
  * <p>Who is silent for another reason loses nothing: messages of Raft may get lost and are sent again. Thread-safe.
  */
@@ -32,6 +37,7 @@ final class SilentMembers {
     private final long patienceWithFollowersNanos;
     private final Consumer<RaftPeerId> hangUp;
     private final Map<RaftPeerId, Asked> voters = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, Long> failingSinceNanos = new ConcurrentHashMap<>();
     private final Map<RaftPeerId, Long> hungUpNanos = new ConcurrentHashMap<>();
 
     /**
@@ -62,9 +68,22 @@ final class SilentMembers {
                         now));
     }
 
-    /** A member has answered, or there is no connection to it that could be given up. */
+    /** A member has granted or denied its vote. */
     void answered(RaftPeerId voter) {
         voters.remove(voter);
+        failingSinceNanos.remove(voter);
+    }
+
+    /** A request for a vote has failed, with an error from whoever is at the member's address or for lack of a connection. */
+    void failed(RaftPeerId voter, Status status) {
+        voters.remove(voter);
+        long now = clock.monotonicNanos();
+        long failingNanos = now - failingSinceNanos.computeIfAbsent(voter, first -> now);
+        hangUpAfter(
+                voter,
+                failingNanos,
+                patienceWithVotersNanos,
+                () -> "requests for its vote fail with " + status.getCode() + ": " + status.getDescription());
     }
 
     /** Nobody waits for a member's vote any longer. An election gives up much earlier than a request does, and asks again. */
@@ -86,16 +105,21 @@ final class SilentMembers {
     }
 
     private void silent(RaftPeerId member, long silentNanos, long patienceNanos) {
+        hangUpAfter(
+                member,
+                silentNanos,
+                patienceNanos,
+                () -> "silent for " + Duration.ofNanos(silentNanos).toMillis() + " ms");
+    }
+
+    private void hangUpAfter(RaftPeerId member, long silentNanos, long patienceNanos, Supplier<String> reason) {
         long now = clock.monotonicNanos();
         Long before = hungUpNanos.get(member);
         if (silentNanos >= patienceNanos && (before == null || now - before >= patienceNanos)) {
             hungUpNanos.put(member, now);
             boolean answeredSince = before == null || now - before > silentNanos;
             if (answeredSince) { // of a member that is down it would be said for ever
-                LOG.info(
-                        "Hung up on {}: silent for {} ms",
-                        member,
-                        Duration.ofNanos(silentNanos).toMillis());
+                LOG.info("Hung up on {}: {}", member, reason.get());
             }
             hangUp.accept(member);
         }

@@ -65,6 +65,8 @@
  *       <td>{@link RatisRequests}</td><td>RatisRequestsClusterTest</td><td>-</td></tr>
  *   <tr><td>A connection that has gone mute is kept for as long as the kernel keeps it</td><td>{@link SilentMembers}</td>
  *       <td>SilentMembersTest, MuteConnectionsClusterTest</td><td>-</td></tr>
+ *   <tr><td>A connection that leads to another member is kept, and the name is never looked up again</td><td>{@link SilentMembers}</td>
+ *       <td>SilentMembersTest, MovedMembersClusterTest</td><td>-</td></tr>
  *   <tr><td>A member is dialled for ever where it was first</td>
  *       <td>{@link NamedMembers}, {@link MemberNames}, {@link MemberResolver}</td><td>MovedMembersClusterTest</td><td>-</td></tr>
  *   <tr><td>A leader that was to hand over to a member that has just died leads on and refuses every write</td>

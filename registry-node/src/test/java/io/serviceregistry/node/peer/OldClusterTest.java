@@ -97,6 +97,7 @@ class OldClusterTest {
         Tls ofOld = NodeFiles.issued(directory, authority, "old", "n1").open(old, new SystemClock());
         Tls ofNew = NodeFiles.issued(directory, authority, "new", "n1").open(restored, new SystemClock());
         PeerServer member = new PeerServer(
+                "n1",
                 new Listener(
                         "peer",
                         new InetSocketAddress("127.0.0.1", 0),

@@ -16,6 +16,7 @@ import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.raft.ThrottledLink;
 import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
 import io.serviceregistry.node.replication.Peers.ForwardedCommand;
@@ -182,6 +183,41 @@ class PeerGrpcTest {
     }
 
     @Test
+    void callForAnotherNodeIsRejected() {
+        try (PeerGrpcClient misled =
+                new PeerGrpcClient("local", "n2", id -> Optional.of(door.peerAddress()), Plaintext.TLS, clock)) {
+            for (CompletableFuture<?> call : List.of(
+                    misled.forward("n3", List.of(barrier()), TIMEOUT),
+                    misled.readIndex("n3", 7, TIMEOUT),
+                    misled.currentTerm("n3", TIMEOUT),
+                    misled.stateDigest("n3", 41, TIMEOUT),
+                    misled.statusOf("n3", TIMEOUT))) {
+                assertThat(failure(call).getDescription()).isEqualTo("this is n1, the call is for n3");
+            }
+        }
+        assertThat(received).isEmpty();
+        assertThat(readers).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"local, n3", "other, n1"})
+    void aConnectionToTheWrongNodeIsReplaced(String clusterId, String recipient) throws Exception {
+        try (ThrottledLink link = ThrottledLink.to("127.0.0.1:" + door.peers.port());
+                PeerGrpcClient misled = new PeerGrpcClient(
+                        clusterId,
+                        "n2",
+                        id -> Optional.of(Address.parse("peer", link.address())),
+                        Plaintext.TLS,
+                        clock)) {
+            whileTimePasses(() -> {
+                assertThat(failure(misled.currentTerm(recipient, TIMEOUT)).getCode())
+                        .isEqualTo(Status.Code.FAILED_PRECONDITION);
+                assertThat(link.connections()).isGreaterThan(1);
+            });
+        }
+    }
+
+    @Test
     void nodeThatNobodyKnowsIsNotCalled() {
         assertThatThrownBy(() -> client.currentTerm("n9", TIMEOUT).join())
                 .hasCauseInstanceOf(IllegalArgumentException.class)
@@ -201,6 +237,7 @@ class PeerGrpcTest {
         }
 
         PeerServer restarted = new PeerServer(
+                "n1",
                 TestedDoor.loopback("peer", port),
                 List.of(new PeerGrpcService(
                         TestedDoor.CLUSTER,

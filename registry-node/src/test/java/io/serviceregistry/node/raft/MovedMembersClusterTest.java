@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -79,6 +81,26 @@ class MovedMembersClusterTest {
         assertThat(written).as("with n1 and n2 alone of five").isNotDone();
     }
 
+    @Test
+    void aCandidateLeavesAConnectionThatLeadsToTheWrongMember() throws IOException {
+        RaftMembers members = new RaftMembers(directory, 2);
+        try (ThrottledLink nameOfN2 = ThrottledLink.to(members.address("n1"))) {
+            Duration timeout = Duration.ofMillis(300);
+            List<ServerInterceptor> interceptors = new ArrayList<>(RatisNode.guards("n1"));
+            interceptors.add(new Strays("n1"));
+            RaftMember n1 = new RaftMember(members.settings("n1", timeout, timeout.multipliedBy(2)), interceptors);
+            running.add(n1);
+            n1.hearsOfMove("n2", nameOfN2.address());
+            await().atMost(PATIENCE).until(() -> strayed.get() > 0);
+            running.add(RaftMember.steady(
+                    members.settings("n2", timeout, timeout.multipliedBy(2)), RatisNode.guards("n2")));
+
+            nameOfN2.leadTo(members.address("n2"));
+
+            await().atMost(PATIENCE).until(n1::leads);
+        }
+    }
+
     private RaftMember start(RaftMembers members, String id) {
         RaftSettings settings = members.settings(id, ELECTION_TIMEOUT, ELECTION_TIMEOUT.plusSeconds(1));
         RaftProperties properties = RatisProperties.of(settings);
@@ -117,6 +139,13 @@ class MovedMembersClusterTest {
                 public void onMessage(Q message) {
                     if (message instanceof AppendEntriesRequestProto append
                             && !append.getServerRequest()
+                                    .getReplyId()
+                                    .toStringUtf8()
+                                    .equals(nodeId)) {
+                        strayed.incrementAndGet();
+                    }
+                    if (message instanceof RequestVoteRequestProto vote
+                            && !vote.getServerRequest()
                                     .getReplyId()
                                     .toStringUtf8()
                                     .equals(nodeId)) {

@@ -9,6 +9,7 @@ import java.util.List;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
 /** Who is hung up on, and how often. */
@@ -43,6 +44,27 @@ class SilentMembersTest {
         rounds(2);
         members.answered(N2);
         rounds(2);
+        assertThat(hungUp).isEmpty();
+    }
+
+    @Test
+    void aVoterWhoseRequestsKeepFailingIsHungUpOnHoweverLongTheRoundsTake() {
+        members.failed(N2, Status.FAILED_PRECONDITION);
+        assertThat(hungUp).isEmpty();
+
+        clock.advance(Duration.ofSeconds(10));
+        members.asked(N2);
+        members.failed(N2, Status.UNAVAILABLE);
+        members.failed(N2, Status.UNAVAILABLE);
+        assertThat(hungUp).containsExactly(N2);
+    }
+
+    @Test
+    void aVoteEndsTheFailures() {
+        members.failed(N2, Status.UNAVAILABLE);
+        members.answered(N2);
+        clock.advance(Duration.ofSeconds(10));
+        members.failed(N2, Status.UNAVAILABLE);
         assertThat(hungUp).isEmpty();
     }
 

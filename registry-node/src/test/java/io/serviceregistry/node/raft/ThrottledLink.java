@@ -15,7 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** A TCP relay on the loopback that limits the bandwidth towards a member, and the bytes that one connection may carry to it. */
-final class ThrottledLink implements AutoCloseable {
+public final class ThrottledLink implements AutoCloseable {
     private static final int TICKS_PER_SECOND = 50;
     private static final int PACKET_BYTES = 1_460;
 
@@ -38,11 +38,16 @@ final class ThrottledLink implements AutoCloseable {
     }
 
     /** Returns a link without limits. */
-    static ThrottledLink to(String target) throws IOException {
+    public static ThrottledLink to(String target) throws IOException {
         return new ThrottledLink(target, Integer.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    String address() {
+    /** Returns how many connections it has accepted. */
+    public int connections() {
+        return sockets.size();
+    }
+
+    public String address() {
         return "127.0.0.1:" + listener.getLocalPort();
     }
 

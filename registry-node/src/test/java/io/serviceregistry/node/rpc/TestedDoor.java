@@ -177,6 +177,7 @@ public final class TestedDoor implements AutoCloseable {
                 answers,
                 new CallThreads(Runnable::run, Runnable::run));
         peers = new PeerServer(
+                "n1",
                 loopback("cluster.members[0].peer", FreePorts.find(1).get(0)),
                 List.of(new PeerGrpcService(
                         CLUSTER,

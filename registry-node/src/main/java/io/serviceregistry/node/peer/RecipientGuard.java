@@ -1,0 +1,46 @@
+package io.serviceregistry.node.peer;
+
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
+import io.serviceregistry.node.tls.Tls;
+
+/**
+ * Rejects a call that is meant for another node, as after nodes have restarted at each other's addresses. Without TLS, nothing else
+ * identifies the node that responds: its term would count towards the majority of a linearizable read in place of another node's.
+ * Callers of older versions name no recipient, and are accepted.
+ */
+final class RecipientGuard implements ServerInterceptor {
+    private static final Metadata.Key<String> RECIPIENT =
+            Metadata.Key.of("registry-recipient", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final String nodeId;
+
+    RecipientGuard(String nodeId) {
+        this.nodeId = nodeId;
+    }
+
+    /** Names the recipient, or {@link Tls#ANY_NODE}, in every call of a channel. */
+    static ClientInterceptor addressedTo(String nodeId) {
+        Metadata headers = new Metadata();
+        headers.put(RECIPIENT, nodeId);
+        return MetadataUtils.newAttachHeadersInterceptor(headers);
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String recipient = headers.get(RECIPIENT);
+        if (recipient == null || recipient.equals(nodeId) || recipient.equals(Tls.ANY_NODE)) {
+            return next.startCall(call, headers);
+        }
+        call.close(
+                Status.FAILED_PRECONDITION.withDescription("this is " + nodeId + ", the call is for " + recipient),
+                new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+}
