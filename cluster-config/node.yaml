@@ -200,9 +200,9 @@ eureka:
 # For clients of Consul: /v1/agent, /v1/catalog, /v1/health and /v1/status. Connect is not served.
 #  - An instance has the id NODE/ID. NODE is the caller's address, the header X-Registry-Node, or NAME of the prefix /_node/NAME.
 #    An instance of another door has its host as its node.
-#  - A TTL check is the lease. HTTP, TCP and gRPC checks are run by the cluster; localhost in them means the caller's address.
-#  - Refused with 400: a second TTL check, checks of nodes, scripts and other kinds, Body, TLSServerName, FailuresBeforeWarning,
-#    and "matches" in a filter. A TTL above 24h and a registration above 64 KiB too. ?near orders nothing.
+#  - The first TTL check of up to 24h is the lease. HTTP, TCP and gRPC checks are run by the cluster; localhost in them means the caller's address.
+#  - Refused with 400: checks of nodes, scripts and other kinds, Body, TLSServerName, FailuresBeforeWarning,
+#    and "matches" in a filter. A registration above 64 KiB too. ?near orders nothing.
 #  - A TTL and an Interval are at least 1s, a Timeout at most 60s, DeregisterCriticalServiceAfter between 1m and 7 days.
 #  - Maintenance is the status OUT_OF_SERVICE, Meta.zone the zone, Meta.secure=true means https, and a weight of 1 is 100 here.
 #  - Ending maintenance also lifts an operator's override of the instance if the caller may operate, as everybody may in an open

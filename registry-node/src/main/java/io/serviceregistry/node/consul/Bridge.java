@@ -53,7 +53,7 @@ final class Bridge {
     static final Duration REFILL = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
-    private static final Caller SELF = new Caller("", Duration.ofSeconds(10), Credentials.OF_THIS_NODE);
+    static final Caller SELF = new Caller("", Duration.ofSeconds(10), Credentials.OF_THIS_NODE);
 
     /** Their indexes move with any service and any check, and their answers are short. */
     private static final List<String> SIGNS = List.of("catalog/services", "health/state/warning");

@@ -54,6 +54,11 @@ final class Catalogs {
         return see(() -> reads.view(caller, options, needs));
     }
 
+    /** Returns this node's catalog, unless its state is unusable. */
+    Optional<Catalog> findCurrent() {
+        return Optional.ofNullable(current);
+    }
+
     /** The same caller before the newest catalog. */
     Seen newest(Seen seen) {
         return new Seen(Objects.requireNonNullElse(current, seen.catalog()), seen.from());

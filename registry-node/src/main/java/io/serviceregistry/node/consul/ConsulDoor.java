@@ -34,6 +34,7 @@ public final class ConsulDoor implements Door {
     /** How late a blocking query may hear of a change; all changes within it are one answer. */
     private static final long TICK_MILLIS = 20;
 
+    private static final long TTL_TIMERS_EVERY_MILLIS = 250;
     private static final long BRIDGE_EVERY_MILLIS = 1_000;
 
     /** For one answer, and for those that are kept. */
@@ -86,6 +87,12 @@ public final class ConsulDoor implements Door {
     @Override
     public void start() {
         var unused = index.scheduleWithFixedDelay(() -> catalogs.tick(waits), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        TtlTimers timers = new TtlTimers(node.useCases().registrations(), node.consensus(), node.clock());
+        var unusedTimers = index.scheduleWithFixedDelay(
+                () -> catalogs.findCurrent().ifPresent(timers::tick),
+                0,
+                TTL_TIMERS_EVERY_MILLIS,
+                TimeUnit.MILLISECONDS);
         config.bridge().ifPresent(url -> {
             Bridge bridge = bridge(new HttpAgent(url));
             var unusedToo = scheduler("consul-bridge")

@@ -7,7 +7,6 @@ import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.Probe;
-import io.serviceregistry.node.service.LeaseTerms;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.List;
@@ -52,9 +51,6 @@ record Definition(
         Probed probed = type.equals(Document.Label.TTL) ? null : Probed.read(type, check, agent);
         if (probed == null && check.millis("TTL") == 0) {
             throw Refusal.invalid("Invalid check: TTL must be > 0 for TTL checks");
-        }
-        if (check.millis("TTL") > LeaseTerms.MAX_TTL_MILLIS) {
-            throw Refusal.invalid("Invalid check: TTL must be at most 24h");
         }
         long removeAfter = Math.min(MAX_REMOVE_AFTER_MILLIS, check.millis("DeregisterCriticalServiceAfter"));
         Definition definition = new Definition(
@@ -120,7 +116,9 @@ record Definition(
                 shown.output(),
                 probe,
                 target,
-                label.type().equals(Document.Label.TTL) ? listing.spec().ttlMillis() : 0,
+                label.type().equals(Document.Label.TTL) && !label.hasTimer()
+                        ? listing.spec().ttlMillis()
+                        : label.ttlMillis(),
                 check.removeAfterMillis());
     }
 

@@ -63,9 +63,30 @@ record Document(
      *
      * @param type {@code ttl}, {@code http}, {@code tcp} or {@code grpc}; empty for a status that is merely stated
      * @param added true when it came by a call of its own, and outlasts a new registration
+     * @param ttlMillis of a TTL check that is not the lease, and that {@link TtlTimers} expire; otherwise 0
+     * @param beats changes with each heartbeat of such a check
      */
-    record Label(String id, String name, String notes, String type, boolean added) {
+    record Label(
+            String id,
+            String name,
+            String notes,
+            String type,
+            boolean added,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long ttlMillis,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long beats) {
         static final String TTL = "ttl";
+
+        Label(String id, String name, String notes, String type, boolean added) {
+            this(id, name, notes, type, added, 0, 0);
+        }
+
+        boolean hasTimer() {
+            return ttlMillis != 0;
+        }
+
+        Label withTimer(long otherTtlMillis, long otherBeats) {
+            return new Label(id, name, notes, type, added, otherTtlMillis, otherBeats);
+        }
 
         /** The name of its check in the registry, whose names are narrower than Consul's ids. */
         String key(int position) {
@@ -112,6 +133,14 @@ record Document(
 
     Origin toOrigin() {
         return new Origin(DOOR, JSON.valueToTree(this).toString());
+    }
+
+    /** Counts a heartbeat of a check that has a timer. */
+    Document afterBeat(Label label) {
+        List<Label> counted = checks.stream()
+                .map(each -> each.equals(label) ? label.withTimer(label.ttlMillis(), label.beats() + 1) : each)
+                .toList();
+        return new Document(node, service, counted, maintenance, copied, extraMeta);
     }
 
     Document with(Maintenance other) {

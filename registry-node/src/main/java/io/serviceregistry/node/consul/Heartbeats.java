@@ -12,7 +12,7 @@ import io.serviceregistry.node.service.RejectedException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The word of a TTL check: it renews the lease, and changes the catalog only when it is news. */
+/** The word of a TTL check: it renews the lease, and changes the catalog only when it is news, or when {@link TtlTimers} need it. */
 record Heartbeats(Attempts attempts, Registrations registrations) {
     /** Consul's {@code check_update_interval}. A note with the time in it would else wake every watcher at every heartbeat. */
     private static final long OUTPUT_EVERY_MILLIS = 300_000;
@@ -31,6 +31,14 @@ record Heartbeats(Attempts attempts, Registrations registrations) {
     private CompletableFuture<Void> beat(Call call, CheckStatus status, String output) {
         return attempts.write(call, seen -> {
             Listing listing = find(seen, call.node().name(), call.name());
+            Optional<Document.Label> timed = listing.document().checks().stream()
+                    .filter(label -> label.id().equals(call.name()) && label.hasTimer())
+                    .filter(label -> listing.findCheck(label).isPresent())
+                    .findAny();
+            if (timed.isPresent()) {
+                return registrations.update(
+                        call.caller(), null, listing.reported(timed.get(), status, Definition.shortened(output)));
+            }
             // The status first: a lapsed instance that comes back sick must not pass for a moment.
             return report(call, seen, listing, status, Definition.shortened(output))
                     .thenCompose(reported -> renew(call, listing));

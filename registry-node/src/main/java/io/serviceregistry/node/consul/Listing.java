@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.StatusOverride;
 import io.serviceregistry.node.service.EndpointUri;
+import io.serviceregistry.node.service.InstanceUpdate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,6 +23,7 @@ record Listing(InstanceView view, Document document) {
     static final String SERVICE_MAINTENANCE = "_service_maintenance:";
     static final String NODE_MAINTENANCE = "_node_maintenance";
     static final String MAINTENANCE = "maintenance";
+    static final String TTL_EXPIRED = "TTL expired";
 
     /** A check and how it stands. */
     record Shown(Document.Label label, CheckStatus status, String output) {}
@@ -131,9 +133,26 @@ record Listing(InstanceView view, Document document) {
     }
 
     Shown shown(Document.Label label, Check check) {
-        return label.type().equals(Document.Label.TTL) && isExpired()
+        return label.type().equals(Document.Label.TTL) && !label.hasTimer() && isExpired()
                 ? expired(label)
                 : new Shown(label, check.status(), check.output());
+    }
+
+    /** Returns the update that sets the result of a check with a timer and restarts the timer, unless the instance has changed. */
+    InstanceUpdate reported(Document.Label label, CheckStatus status, String output) {
+        String name = label.key(document.checks().indexOf(label));
+        List<Check> checks = spec().checks().stream()
+                .map(check -> check.name().equals(name) ? check.reported(status, output, Check.UNDATED) : check)
+                .toList();
+        return new InstanceUpdate(
+                key(),
+                leaseId(),
+                view.instance().modifiedRevision(),
+                null,
+                null,
+                checks,
+                null,
+                document.afterBeat(label).toOrigin());
     }
 
     static String word(Enum<?> status) {
@@ -168,7 +187,7 @@ record Listing(InstanceView view, Document document) {
     }
 
     private static Shown expired(Document.Label label) {
-        return new Shown(label, CheckStatus.CRITICAL, "TTL expired");
+        return new Shown(label, CheckStatus.CRITICAL, TTL_EXPIRED);
     }
 
     private static Shown away(String id, String name, String reason) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.consul;
 
 import io.serviceregistry.node.core.model.InstanceKey;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * The ways in which Consul's clients name instances, none of which is the registry's key. Immutable.
@@ -11,6 +12,7 @@ import java.util.Locale;
  * @param spellings the names of services, by the same in small letters
  * @param tags by service
  * @param fineWeights by service
+ * @param withTimers under one name, the instances that have a check for {@link TtlTimers}
  */
 record Lookups(
         Bags<InstanceKey> byNode,
@@ -18,12 +20,17 @@ record Lookups(
         Bags<InstanceKey> byCheck,
         Bags<String> spellings,
         Bags<String> tags,
-        Bags<Integer> fineWeights) {
-    static final Lookups EMPTY =
-            new Lookups(new Bags<>(), new Bags<>(), new Bags<>(), new Bags<>(), new Bags<>(), new Bags<>());
+        Bags<Integer> fineWeights,
+        Bags<InstanceKey> withTimers) {
+    static final Lookups EMPTY = new Lookups(
+            new Bags<>(), new Bags<>(), new Bags<>(), new Bags<>(), new Bags<>(), new Bags<>(), new Bags<>());
 
     static String within(String node, String id) {
         return node.length() + ":" + node + id;
+    }
+
+    Set<InstanceKey> timed() {
+        return withTimers.of("");
     }
 
     boolean has(String service) {
@@ -47,6 +54,9 @@ record Lookups(
                 checks,
                 spellings.add(listing.name().toLowerCase(Locale.ROOT), listing.name(), times),
                 tagged,
-                Weights.isFine(weight) ? fineWeights.add(listing.name(), weight, times) : fineWeights);
+                Weights.isFine(weight) ? fineWeights.add(listing.name(), weight, times) : fineWeights,
+                listing.document().checks().stream().anyMatch(Document.Label::hasTimer)
+                        ? withTimers.add("", listing.key(), times)
+                        : withTimers);
     }
 }

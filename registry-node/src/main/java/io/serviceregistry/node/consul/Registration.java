@@ -14,6 +14,7 @@ import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -167,8 +168,7 @@ record Registration(
         Map<String, String> extraMeta = extraMeta();
         Map<String, String> metadata = new TreeMap<>(meta);
         metadata.keySet().removeAll(extraMeta.keySet());
-        Document document = new Document(
-                node, service, checks.stream().map(Definition::label).toList(), maintenance, copied, extraMeta);
+        Document document = new Document(node, service, labels(), maintenance, copied, extraMeta);
         if (document.checks().stream().map(Document.Label::id).distinct().count() < checks.size()) {
             throw Refusal.invalid("Invalid check: two checks have one CheckID");
         }
@@ -222,16 +222,24 @@ record Registration(
                 .orElse(scheme + at);
     }
 
+    /** The first TTL check that fits a lease is the lease. */
+    private Optional<Definition> findLease() {
+        return checks.stream()
+                .filter(check -> check.ttlMillis() != 0 && check.ttlMillis() <= LeaseTerms.MAX_TTL_MILLIS)
+                .findFirst();
+    }
+
+    /** All other TTL checks get a timer. */
+    private List<Document.Label> labels() {
+        Optional<Definition> lease = findLease();
+        return checks.stream()
+                .map(check -> check.label().withTimer(lease.equals(Optional.of(check)) ? 0 : check.ttlMillis(), 0))
+                .toList();
+    }
+
     /** A lapsed instance stays unless its owner says otherwise: Spring Cloud Consul 5 never registers a second time. */
     private LeaseTerms lease() {
-        List<Definition> ttls =
-                checks.stream().filter(check -> check.ttlMillis() != 0).toList();
-        if (ttls.size() > 1) {
-            throw Refusal.invalid(
-                    "Invalid check: a second TTL check is not served, as the TTL check is the lease of the service");
-        }
-        return ttls.stream()
-                .findAny()
+        return findLease()
                 .map(ttl -> new LeaseTerms(
                         Math.max(LeaseTerms.MIN_TTL_MILLIS, ttl.ttlMillis()),
                         false,

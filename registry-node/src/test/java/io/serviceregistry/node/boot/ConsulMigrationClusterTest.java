@@ -109,6 +109,20 @@ class ConsulMigrationClusterTest {
         assertAudited("\"from\":\"192.0.2.4\",\"what\":\"forward PUT /v1/kv/a to Consul\"");
     }
 
+    @Test
+    void aSecondTtlCheckExpiresByItself() throws Exception {
+        String checks = "[{'TTL':'1h','Status':'passing'},{'TTL':'100ms'},{'TCP':'127.0.0.1:%d','Interval':'1s'}]";
+        send(
+                "127.0.0.1",
+                "PUT",
+                "agent/service/register",
+                "{'Name':'jobs','Checks':" + checks.formatted(other.getAddress().getPort()) + '}');
+        send("127.0.0.1", "PUT", "agent/check/pass/service:jobs:2", "");
+
+        eventually(() -> assertThat(get("health/checks/jobs"))
+                .containsSubsequence("passing", "critical", "TTL expired", "connected"));
+    }
+
     private static void assertAudited(String text) {
         eventually(() -> assertThat(directory.resolve("audit")).content().contains(text));
     }

@@ -183,6 +183,23 @@ class ConsulWritesTest {
     }
 
     @Test
+    void aFurtherTtlCheckIsNotTheLeaseAndTakesItsPlaceWhenThatIsRemoved() throws Exception {
+        agent.register("'Name':'web','Checks':[{'TTL':'100h'},{'TTL':'9s'},{'TTL':'1h'}]");
+        for (int check = 1; check <= 3; check++) {
+            agent.put("agent/check/pass/service:web:" + check);
+        }
+        assertThat(health()).isEqualTo("200 passing");
+
+        agent.pass(Duration.ofMinutes(1));
+        agent.put("agent/check/warn/service:web:3");
+        assertThat(agent.all("Status", "health/checks/web")).containsExactly("passing", "critical", "warning");
+
+        agent.put("agent/check/deregister/service:web:2");
+        assertThat(agent.spec("web").ttlMillis()).isEqualTo(3_600_000);
+        assertThat(agent.all("Status", "health/checks/web")).containsExactly("passing", "warning");
+    }
+
+    @Test
     void aServiceThatAsksForItIsRemovedAfterAMinuteAtLeast() {
         agent.register("'name':'web','check':{'ttl':'1.5s','deregister_critical_service_after':'1s'}");
         assertThat(agent.spec("web").ttlMillis()).isEqualTo(1_500);
@@ -383,10 +400,8 @@ class ConsulWritesTest {
         REGISTER {'Name':'a','Connect':{'SidecarService':{}}} | 400 Connect is not served
         CHECKS {'Args':['ls'],'Interval':'1s'}]}              | 400 Scripts are disabled
         CHECKS {'AliasService':'b'}]}                         | 400 Invalid check: one of
-        CHECKS {'TTL':'1s'},{'TTL':'2s'}]}                    | 400 Invalid check: a second TTL
         CHECKS {'TTL':'10'}]}                                 | 400 Invalid TTL
         CHECKS {'TTL':'0s'}]}                                 | 400 Invalid check: TTL
-        CHECKS {'TTL':'25h'}]}                                | 400 Invalid check: TTL must be at most 24h
         CHECKS {'HTTP':'http://h','Interval':'1s','Method':'FETCH'}]} | 400 Invalid check Method
         CHECKS {'TTL':'1s','CheckID':'a\\u0001b'}]}            | 400 Invalid ID
         REGISTER {'Name':'a','ID':'a\\u0001b'}                 | 400 Invalid ID

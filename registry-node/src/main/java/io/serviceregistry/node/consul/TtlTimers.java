@@ -1,0 +1,107 @@
+package io.serviceregistry.node.consul;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.service.Registrations;
+import io.serviceregistry.node.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Expires the TTL checks that are not the lease of their instance. An instance has one lease, of at most a day, but a Consul service may
+ * have several TTL checks of any length.
+ *
+ * <p>Each heartbeat of such a check increments a counter in the instance's {@link Document}. Every node that serves Consul's API times
+ * how long it has seen the same count, and reports the check as critical on condition that the instance is unchanged. So a node that
+ * lags or has restarted expires a check late, never early. Confined to the thread of the index.
+ */
+final class TtlTimers {
+    /** After an election an owner gets its TTL again, up to this, to find the new leader. */
+    private static final long MAX_GRACE_MILLIS = 60_000;
+
+    /** The others are retried at the next tick. */
+    private static final int MAX_WRITES_AT_ONCE = 256;
+
+    /** When this node first saw each label; a heartbeat changes the label. */
+    private record Timers(Listing listing, Map<Document.Label, Long> sinceNanos) {}
+
+    private final Registrations registrations;
+    private final ConsensusView consensus;
+    private final Clock clock;
+    private final Map<InstanceKey, Timers> timers = new HashMap<>();
+    private final Semaphore writes = new Semaphore(MAX_WRITES_AT_ONCE);
+    private long term = -1;
+    private long leaderSinceNanos;
+
+    TtlTimers(Registrations registrations, ConsensusView consensus, Clock clock) {
+        this.registrations = registrations;
+        this.consensus = consensus;
+        this.clock = clock;
+    }
+
+    void tick(Catalog catalog) {
+        long nowNanos = clock.monotonicNanos();
+        if (consensus.leaderId().isEmpty() || consensus.term() != term) {
+            term = consensus.term();
+            leaderSinceNanos = nowNanos;
+        }
+        Set<InstanceKey> keys = catalog.lookups().timed();
+        timers.keySet().retainAll(keys);
+        for (InstanceKey key : keys) {
+            catalog.view().find(key).ifPresent(view -> expireOverdue(track(view, nowNanos), nowNanos));
+        }
+    }
+
+    private Timers track(InstanceView view, long nowNanos) {
+        Timers known = timers.get(view.instance().key());
+        if (known != null
+                && known.listing().view().instance().modifiedRevision()
+                        == view.instance().modifiedRevision()) {
+            return known;
+        }
+        Listing listing = Listing.of(view);
+        Map<Document.Label, Long> before =
+                known != null && known.listing().leaseId() == listing.leaseId() ? known.sinceNanos() : Map.of();
+        Timers current = new Timers(listing, new HashMap<>());
+        listing.document().checks().stream()
+                .filter(Document.Label::hasTimer)
+                .forEach(label -> current.sinceNanos().put(label, before.getOrDefault(label, nowNanos)));
+        timers.put(listing.key(), current);
+        return current;
+    }
+
+    /** One check at a time, because each write changes the revision that the next one expects. */
+    private void expireOverdue(Timers instance, long nowNanos) {
+        Listing listing = instance.listing();
+        instance.sinceNanos().entrySet().stream()
+                .filter(timer -> isOverdue(timer.getKey().ttlMillis(), timer.getValue(), nowNanos))
+                .map(Map.Entry::getKey)
+                .filter(label -> listing.findCheck(label)
+                        .filter(check -> check.status() != CheckStatus.CRITICAL)
+                        .isPresent())
+                .findAny()
+                .ifPresent(label -> expire(listing, label));
+    }
+
+    private boolean isOverdue(long ttlMillis, long sinceNanos, long nowNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos) > ttlMillis
+                && TimeUnit.NANOSECONDS.toMillis(nowNanos - leaderSinceNanos) > Math.min(ttlMillis, MAX_GRACE_MILLIS);
+    }
+
+    /** A failure needs no handling: another node was faster, a heartbeat came, or the next tick retries. */
+    private void expire(Listing listing, Document.Label label) {
+        if (writes.tryAcquire()) {
+            var unused = completedFuture(listing)
+                    .thenCompose(seen -> registrations.update(
+                            Bridge.SELF, null, seen.reported(label, CheckStatus.CRITICAL, Listing.TTL_EXPIRED)))
+                    .whenComplete((done, failure) -> writes.release());
+        }
+    }
+}
