@@ -120,7 +120,11 @@ final class Dialler {
 
                         @Override
                         public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-                            finding.complete(Finding.critical(FailureText.of(failure)));
+                            if (equals(context.pipeline().last())) {
+                                finding.complete(Finding.critical(FailureText.of(failure)));
+                            } else {
+                                context.fireExceptionCaught(failure); // the talk may already have its result
+                            }
                         }
                     })
                     .connect(address);

@@ -182,6 +182,19 @@ class CheckEngineTest {
     }
 
     @Test
+    void aResetAfterTheHeadersDoesNotChangeTheResult() throws IOException {
+        var probe = (PendingFinding) engine.http(target(), HttpQuestion.get("")).probe();
+        try (Socket connection = accept()) {
+            connection.setSoLinger(true, 0);
+            connection.getOutputStream().write(OK.getBytes(UTF_8));
+            while (probe.findSettled().isEmpty() && !probe.isDone()) {
+                Thread.yield();
+            }
+        }
+        assertThat(probe.join()).isEqualTo(Finding.passing("HTTP 200"));
+    }
+
+    @Test
     void aBodyThatNeverEndsFailsOnlyACheckThatWaitsForText() {
         assertThat(afterTheHead(HttpQuestion.get("")).findSettled()).contains(Finding.passing("HTTP 200"));
         PendingFinding waiting = afterTheHead(new HttpQuestion("", "", Map.of(), List.of(), "UP"));
