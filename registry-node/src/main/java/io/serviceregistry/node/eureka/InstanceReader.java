@@ -92,6 +92,9 @@ final class InstanceReader {
                 ? port.number("$", port.number("port", defaultNumber))
                 : instance.number(name, defaultNumber);
         boolean enabled = port.flag("@enabled", port.flag("enabled", defaultEnabled));
+        if (enabled && !hasNumber && (port.json().has("$") || port.json().has("port"))) {
+            throw InvalidFieldException.noting(name, "enabled, but its number is empty", "0.." + MAX_PORT);
+        }
         if (enabled && (number < NO_PORT || number > MAX_PORT)) {
             throw new InvalidFieldException(name, Integer.toString(number), "0.." + MAX_PORT);
         }

@@ -334,6 +334,7 @@ class LifecycleTest {
                 "'dataCenterInfo': {'name': 'Moon'}",
                 "'port': 'x'",
                 "'port': 70000",
+                "'port': {'$': null, '@enabled': true}",
                 "'port': {'number': 80}",
                 "'securePort': {'$': -443, '@enabled': true}",
                 "'instanceId': 'a\\u0001b'",
