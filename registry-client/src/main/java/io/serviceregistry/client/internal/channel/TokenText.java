@@ -28,7 +28,7 @@ final class TokenText {
         List<String> found = (json ? IN_JSON : ASSIGNED)
                 .matcher(text)
                 .results()
-                .map(match -> match.group(1).strip())
+                .map(match -> match.group(1).split("\\s#", 2)[0].strip())
                 .distinct()
                 .toList();
         if (found.size() > 1 || (json && found.isEmpty())) {

@@ -14,7 +14,7 @@ class TokenTextTest {
                 "'reg_a_1'",
                 "Bearer reg_a_1",
                 "REGISTRY_TOKEN=reg_a_1",
-                "token: reg_a_1",
+                "token: reg_a_1 # of the shop",
                 "# for the agent\r\nREGISTRY_ADDRESS=a:1\r\nexport REGISTRY_TOKEN=\"reg_a_1\"\r\n",
                 "{\"name\":\"token\",\"token\":\"reg_a_1\",\"file\":null}",
                 "{\n  \"access_token\": \"reg_a_1\",\n  \"token_type\": \"Bearer\"\n}"
