@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /** Reads YAML or JSON into {@link Value}s. Token by token, since a tree of Jackson forgets lines and makes 1.1 of 1.10. */
@@ -50,16 +52,32 @@ public final class Document {
             // Jackson's place is that of the last good token, and its message quotes lines, which may hold secrets.
             if (e.getCause() instanceof MarkedYAMLException yaml) {
                 throw new DefinitionException(
-                        placeOfLine.apply(yaml.getProblemMark().getLine() + 1), yaml.getProblem());
+                        placeOfLine.apply(yaml.getProblemMark().getLine() + 1),
+                        yaml.getProblem() + invisibleCharacter(text));
             }
             int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
-            throw new DefinitionException(
-                    placeOfLine.apply(line),
-                    Redacted.message(e.getOriginalMessage())
-                            .replaceFirst("(?s)^Unrecognized token '.*?':", "Text without quotes:"));
+            throw new DefinitionException(placeOfLine.apply(line), syntaxError(e) + invisibleCharacter(text));
         } catch (IOException e) {
             throw new DefinitionException(placeOfLine.apply(1), e.toString());
         }
+    }
+
+    /** Without the offending word, which may be a secret, and without Jackson's advice for programmers. */
+    private static String syntaxError(JsonProcessingException e) {
+        return Redacted.message(e.getOriginalMessage())
+                .replaceFirst("(?s)^Unrecognized token '.*?':", "Text without quotes:")
+                .replaceFirst("(?s): enable `.*| \\(not recognized as one .*", "");
+    }
+
+    /** Text that is copied from a web page or a word processor may contain spaces that the parsers do not recognize. */
+    private static String invisibleCharacter(String text) {
+        Matcher found = Pattern.compile("[\\p{Cf}\\p{Z}&&[^ ]]").matcher(text);
+        return found.find()
+                ? "; line %d has the invisible character U+%04X"
+                        .formatted(
+                                text.substring(0, found.start()).split("\\R", -1).length,
+                                found.group().codePointAt(0))
+                : "";
     }
 
     private Value root() throws IOException {

@@ -47,6 +47,7 @@ class DefinitionFilesTest {
         ttl: 2d | 1s to 1d
         id: a b | visible ASCII
         zone: a: b | mapping values are not allowed
+        zone: a:\u00a0b: c | line 4 has the invisible character U+00A0
         zone: *other | is a reference
         service: again | Duplicate field
         endpoints: [] | either endpoint or endpoints
