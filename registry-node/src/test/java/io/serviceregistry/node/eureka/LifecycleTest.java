@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.eureka.EurekaClient.Answer;
 import io.serviceregistry.node.http.LooseQueries;
@@ -338,7 +339,7 @@ class LifecycleTest {
                 "'port': {'number': 80}",
                 "'securePort': {'$': -443, '@enabled': true}",
                 "'instanceId': 'a\\u0001b'",
-                "'metadata': {'a': '" + "x".repeat(30_000) + "'}",
+                "'metadata': {'a': '" + "x".repeat(Origin.MAX_DOCUMENT_BYTES) + "'}",
                 "'countryId': 1e30",
                 "'metadata': []",
                 "'vipAddress': {}",
@@ -350,7 +351,7 @@ class LifecycleTest {
             assertThat(answer.status()).as(wrong).isEqualTo(400);
             assertThat(answer.body()).startsWith("{\"error\":\"" + wrong.split("'", 3)[1]);
         }
-        String huge = EurekaClient.instance("ORDERS/a", "'sid': '" + "x".repeat(20_000) + "'")
+        String huge = EurekaClient.instance("ORDERS/a", "'sid': '" + "x".repeat(Origin.MAX_DOCUMENT_BYTES) + "'")
                 .toString();
         for (String body : List.of("", "null", "[]", "{", "<instance>", huge)) {
             assertThat(client.send("POST", "/apps/ORDERS", body).status()).isEqualTo(400);
