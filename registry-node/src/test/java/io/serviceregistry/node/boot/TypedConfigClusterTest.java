@@ -1,0 +1,46 @@
+package io.serviceregistry.node.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.eureka.EurekaClient;
+import io.serviceregistry.node.testkit.RecordingFaults;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real node runs with values that YAML 1.1 would convert. */
+class TypedConfigClusterTest {
+    @Test
+    void aNodeUsesItsConfigurationAsTyped(@TempDir Path directory) throws Exception {
+        List<Integer> ports = FreePorts.find(5);
+        String yaml = """
+                cluster:
+                  id: 1.10
+                  members: [{id: 01, grpc: "127.0.0.1:%d", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d", http: "127.0.0.1:%d"}]
+                node: {id: 01, data-dir: "%s"}
+                eureka: {enabled: yes, port: 0%d, namespace: 010}
+                checks: {allow: [loopback, nodes]}
+                audit: {file: off}
+                """.formatted(ports.get(0), ports.get(1), ports.get(2), ports.get(3), directory, ports.get(4));
+        Node node = Node.start(NodeConfigLoader.parse(yaml, Map.of()), new RecordingFaults());
+        try {
+            EurekaClient eureka = new EurekaClient("http://127.0.0.1:" + ports.get(4) + "/eureka");
+            // A new cluster responds with 503 until it has raised its feature level.
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> eureka.register("ORDERS/a", ""));
+
+            assertThat(new EurekaClient("http://127.0.0.1:" + ports.get(3))
+                            .status("GET", "/v1/namespaces/010/services/orders/instances/a"))
+                    .isEqualTo(200);
+        } finally {
+            node.stop();
+        }
+        assertThat(directory.resolve("node.properties")).content().contains("cluster.id=1.10", "node.id=01");
+        assertThat(List.of(directory.resolve("audit.log"), Path.of("off"), Path.of("false")))
+                .allSatisfy(file -> assertThat(file).doesNotExist());
+    }
+}
