@@ -239,6 +239,7 @@ dns:
   # How long resolvers may keep an answer, also NXDOMAIN; in whole seconds.
   ttl: 0s                       # 0s..1h
   # The largest datagram, if the client takes it. 1232 bytes are never fragmented, and hold 19 SRV records; TCP holds about 850.
+  # A larger service gets a random subset.
   max-udp-bytes: 1232           # 512..16384
   # Leaves out instances with a warning check.
   only-passing: false

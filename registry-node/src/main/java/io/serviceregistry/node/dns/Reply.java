@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * An answer being written (RFC 1035, 4.1). A record that does not fit is left out whole, together with its additional record, and the
- * answer says that it was cut. Records are added in the order of their sections.
+ * answer over UDP says that it was truncated. Over TCP it is a subset without that flag, which resolvers would treat as a failure. Records are added in the order of their sections.
  */
 final class Reply {
     /** What the length before a message of TCP can say. */
@@ -38,6 +38,7 @@ final class Reply {
 
     private final Question question;
     private final DnsConfig config;
+    private final boolean datagram;
     private final int room;
     private final ByteBuffer out;
     private final ByteBuffer additional;
@@ -49,6 +50,7 @@ final class Reply {
     Reply(Question question, boolean datagram, DnsConfig config, Buffers buffers) {
         this.question = question;
         this.config = config;
+        this.datagram = datagram;
         int limit = datagram ? Math.min(question.udpBytes(), config.maxUdpBytes()) : MAX_BYTES;
         this.room = limit - (question.hasEdns() ? OPT_BYTES : 0);
         this.out = buffers.message().clear().position(Question.HEADER_BYTES).put(question.echo());
@@ -111,7 +113,7 @@ final class Reply {
         int flags = Question.RESPONSE
                 | (question.flags() & ECHOED)
                 | (code.isAuthoritative() ? AUTHORITATIVE : 0)
-                | (truncated ? TRUNCATED : 0)
+                | (truncated && datagram ? TRUNCATED : 0)
                 | (code.number() & 0xF);
         out.flip().putShort(question.id()).putShort((short) flags);
         out.putShort((short) (question.echo().hasRemaining() ? 1 : 0));

@@ -82,14 +82,14 @@ class DnsServerTest {
     }
 
     @Test
-    void tcpHolds64KibWithAnAddressForEachTarget() throws Exception {
+    void aServiceTooLargeForTcpGetsASubsetWithAnAddressForEachTarget() throws Exception {
         zone.registerMany("orders", 1_000);
         start(PATIENCE);
         try (Socket client = connect()) {
             send(client, ORDERS);
             Answer answer = receive(client);
 
-            assertThat(answer.truncated()).isTrue();
+            assertThat(answer.truncated()).isFalse();
             assertThat(answer.data())
                     .hasSizeGreaterThan(850)
                     .zipSatisfy(answer.additional(), (srv, a) -> assertThat(a).startsWith(srv.split(" ", -1)[3]));
