@@ -35,9 +35,23 @@ final class Domain {
         if (end == 0) {
             return new Subject(Kind.APEX, "");
         }
-        if (labels.get(end - 1).equals(datacenter)) {
-            end--;
+        String last = labels.get(end - 1);
+        if (last.equals(datacenter)) {
+            return subjectOf(labels, end - 1);
         }
+        if (WORDS.containsKey(last) || last.startsWith("_")) {
+            return subjectOf(labels, end);
+        }
+        Subject here = subjectOf(labels, end); // the label may be the end of a tag
+        Subject elsewhere = subjectOf(labels, end - 1);
+        if (elsewhere.kind() == Kind.ADDRESS) {
+            return elsewhere;
+        }
+        return new Subject(here.kind(), here.name(), here.tag(), elsewhere.isRegistered());
+    }
+
+    /** Reads the labels before {@code end}, which leaves out the domain and the datacenter. */
+    private static Subject subjectOf(List<String> labels, int end) {
         Kind kind = end == 0 ? Kind.NOTHING : WORDS.getOrDefault(labels.get(end - 1), Kind.NOTHING);
         String rest = String.join(".", labels.subList(0, kind == Kind.NOTHING ? end : end - 1));
         if (rest.isEmpty()) {

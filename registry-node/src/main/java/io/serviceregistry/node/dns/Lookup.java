@@ -66,6 +66,14 @@ final class Lookup {
 
     /** Fails as the gate and reads do. */
     CompletableFuture<Finding> find(InetAddress sender, Subject subject) {
+        // This node knows nothing about other datacenters, so it must not deny their names.
+        return findHere(sender, subject)
+                .thenApply(finding -> subject.remoteIfAbsent() && finding.code() != ResponseCode.NOERROR
+                        ? Finding.refusal(ResponseCode.SERVFAIL)
+                        : finding);
+    }
+
+    private CompletableFuture<Finding> findHere(InetAddress sender, Subject subject) {
         // The sender of a datagram may be forged, and must not spend the budget which that address has at other doors.
         Caller caller = new Caller("dns:" + sender.getHostAddress(), BUDGET, Credentials.NONE);
         return view(caller, local).thenCompose(from -> {

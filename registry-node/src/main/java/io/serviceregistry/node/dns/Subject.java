@@ -5,8 +5,9 @@ package io.serviceregistry.node.dns;
  *
  * @param name its labels before the word for the kind, with their dots
  * @param tag of {@link Kind#SERVICE}; empty for all instances
+ * @param remoteIfAbsent true if the name belongs to another datacenter unless it is found here
  */
-record Subject(Kind kind, String name, String tag) {
+record Subject(Kind kind, String name, String tag, boolean remoteIfAbsent) {
     enum Kind {
         APEX,
         /** Has names below it. NXDOMAIN would deny those to a resolver that asks label by label (RFC 8020, RFC 9156). */
@@ -22,6 +23,10 @@ record Subject(Kind kind, String name, String tag) {
 
     Subject(Kind kind, String name) {
         this(kind, name, "");
+    }
+
+    Subject(Kind kind, String name, String tag) {
+        this(kind, name, tag, false);
     }
 
     /** True when the catalog decides whether it exists. */

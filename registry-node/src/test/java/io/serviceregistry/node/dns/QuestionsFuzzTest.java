@@ -36,9 +36,8 @@ class QuestionsFuzzTest {
 
     private void check(byte[] message) {
         zone.send(message).map(zone::answer).ifPresent(answer -> {
-            assertThat(answer.code()).isNotEqualTo("SERVFAIL");
             assertThat(answer.bytes()).isLessThanOrEqualTo(1232);
         });
-        assertThat(zone.counted.remove()).isNotEmpty();
+        assertThat(zone.counted.remove()).isNotEmpty().doesNotEndWith("INTERNAL");
     }
 }
