@@ -246,6 +246,10 @@ dns:
   # Multiplies the weights of SRV. HAProxy divides them by 256, so set 256 for it. Where one would exceed 65535, all weights of
   # the name shrink in proportion.
   weight-scale: 1               # 1..256
+  # Up to 8 resolvers, as IP or IP:PORT, for the host names of instances. Behind dnsmasq, such instances resolve only with a recursor.
+  recursors: ""
+  # The networks whose queries for other domains are forwarded to the recursors. Other callers get REFUSED for those domains.
+  recursion-clients: 127.0.0.0/8, ::1
 
 # How long each step of stopping may take, one after the other.
 stop:

@@ -95,6 +95,7 @@ record NodeDoors(
                 calls,
                 clock,
                 new Random(new SecureRandom().nextLong()),
+                new SecureRandom(),
                 threads.pages());
     }
 

@@ -28,6 +28,7 @@ final class ConfigKeys {
             TlsConfig.NODES_CA,
             AuthConfig.OPERATORS,
             TrustedProxies.KEY,
+            RecursionConfig.RECURSORS,
             JwtConfig.ISSUER,
             JwtConfig.AUDIENCE,
             JwtConfig.KEYS,
@@ -119,6 +120,8 @@ final class ConfigKeys {
         keys.put(DnsConfig.MAX_UDP_BYTES, "1232");
         keys.put(DnsConfig.ONLY_PASSING, "false");
         keys.put(DnsConfig.WEIGHT_SCALE, "1");
+        keys.put(RecursionConfig.RECURSORS, "");
+        keys.put(RecursionConfig.CLIENTS, "127.0.0.0/8, ::1");
         keys.put("stop.drain", "5s");
         keys.put("stop.leadership", "3s");
         keys.put("stop.close", "10s");

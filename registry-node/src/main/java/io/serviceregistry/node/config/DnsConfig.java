@@ -17,7 +17,8 @@ public record DnsConfig(
         Duration ttl,
         int maxUdpBytes,
         boolean onlyPassing,
-        int weightScale) {
+        int weightScale,
+        RecursionConfig recursion) {
     static final String DOMAIN = "dns.domain";
     static final String TTL = "dns.ttl";
     static final String MAX_UDP_BYTES = "dns.max-udp-bytes";
@@ -61,6 +62,7 @@ public record DnsConfig(
                 values.duration(TTL),
                 values.number(MAX_UDP_BYTES),
                 values.flag(ONLY_PASSING),
-                values.number(WEIGHT_SCALE));
+                values.number(WEIGHT_SCALE),
+                RecursionConfig.read(values));
     }
 }

@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +35,14 @@ public final class DnsServer implements Door {
     private static final int RECEIVE_BYTES = 4 << 20;
 
     private final Listener listener;
-    private final Function<ScheduledExecutorService, Responder> responderOn;
+    private final Function<EventLoopGroup, Responder> responderOn;
     private @Nullable EventLoopGroup thread;
 
     /**
      * Does not listen yet.
      *
      * @param ownHost where others find this node
+     * @param queryIds for queries to the recursors; must be unpredictable
      * @param background for work that grows with the catalog; may refuse
      */
     public DnsServer(
@@ -53,12 +53,16 @@ public final class DnsServer implements Door {
             CallObserver calls,
             Clock clock,
             Random random,
+            Random queryIds,
             Executor background) {
         this.listener = listener;
         this.responderOn = own -> new Responder(
                 config,
                 new Zone(config, ownHost, random),
                 new Lookup(config, discovery, own, background),
+                config.recursion().recursors().isEmpty()
+                        ? Upstream.NONE
+                        : new Recursors(config.recursion().recursors(), own, queryIds, Recursors.TIMEOUT),
                 calls,
                 clock);
     }

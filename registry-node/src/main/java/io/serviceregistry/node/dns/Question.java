@@ -18,6 +18,8 @@ final class Question {
     static final int RESPONSE = 0x8000;
     static final int OPCODE = 0x7800;
 
+    private static final int RECURSION_DESIRED = 0x0100;
+
     /** The longest name with every usual option, padded, takes less than half. */
     static final int MAX_BYTES = 2_048;
 
@@ -49,6 +51,23 @@ final class Question {
             question.verdict = ResponseCode.FORMERR;
         }
         return Optional.of(question);
+    }
+
+    /** Returns a query of this node's own, for a recursive resolver. */
+    static Question recursive(Name name, RecordType type) {
+        ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + name.bytes() + 2 * Short.BYTES);
+        out.putShort(2, (short) RECURSION_DESIRED).putShort(4, (short) 1).position(HEADER_BYTES);
+        name.writeTo(out);
+        return read(out.putShort(type.number()).putShort(INTERNET).array()).orElseThrow();
+    }
+
+    /** Returns a copy of the message with another id. */
+    byte[] withId(short id) {
+        return ByteBuffer.wrap(in.array().clone()).putShort(0, id).array();
+    }
+
+    boolean desiresRecursion() {
+        return (flags() & RECURSION_DESIRED) != 0;
     }
 
     short id() {

@@ -16,10 +16,15 @@ final class Reply {
     /** An A record behind a pointer. */
     private static final int LEAST_RECORD_BYTES = 16;
 
+    /** More records never fit into a message. */
+    static final int MAX_RECORDS = MAX_BYTES / LEAST_RECORD_BYTES + 1;
+
+    static final int TRUNCATED = 0x0200;
+
     private static final int OPT_BYTES = 11;
     private static final int MAX_POINTER = 0x3FFF;
     private static final int AUTHORITATIVE = 0x0400;
-    private static final int TRUNCATED = 0x0200;
+    private static final int RECURSION_AVAILABLE = 0x0080;
 
     /** With the bits "recursion desired" and "checking disabled". */
     private static final int ECHOED = Question.OPCODE | 0x0110;
@@ -47,6 +52,9 @@ final class Reply {
     private int additionals;
     private boolean truncated;
 
+    /** The offset of the name that the next host record belongs to: the question's, or the target of the last CNAME. */
+    private int owner = Question.HEADER_BYTES;
+
     Reply(Question question, boolean datagram, DnsConfig config, Buffers buffers) {
         this.question = question;
         this.config = config;
@@ -70,26 +78,60 @@ final class Reply {
         return answers == 0 && !truncated;
     }
 
-    void host(Host host) {
-        answers += add(Question.HEADER_BYTES, host.type(), () -> host.writeTo(out));
+    /** Returns true if a response that another server has written can be sent as it is. Otherwise this one is marked as truncated. */
+    boolean canRelay(byte[] response) {
+        truncated = response.length > room + (question.hasEdns() ? OPT_BYTES : 0);
+        return !truncated;
+    }
+
+    /** Adds the next record of a chain. */
+    void host(HostRecord record) {
+        Host host = record.host();
+        answers += add(owner, host.type(), record.ttlSeconds(), () -> {
+            if (!host.isAddress()) {
+                owner = out.position();
+            }
+            host.writeTo(out);
+        });
+    }
+
+    /** Adds the chain behind a host name to the additional section, if all of it fits. */
+    void additional(Host start, List<HostRecord> chain) {
+        int before = additional.position();
+        Name name = Name.of(start.text());
+        for (HostRecord record : chain) {
+            Host host = record.host();
+            if (out.position() + additional.position() + 2 * Name.MAX_BYTES + LEAST_RECORD_BYTES > MAX_BYTES) {
+                additional.position(before);
+                return;
+            }
+            name.writeTo(additional);
+            body(additional, host.type(), record.ttlSeconds(), () -> host.writeTo(additional));
+            name = host.isAddress() ? name : Name.of(host.text());
+        }
+        if (out.position() + additional.position() > room) {
+            additional.position(before);
+        } else {
+            additionals += chain.size();
+        }
     }
 
     void target(Target target, Domain domain) {
-        answers += add(Question.HEADER_BYTES, RecordType.SRV, () -> {
+        answers += add(Question.HEADER_BYTES, RecordType.SRV, ttlSeconds(), () -> {
             out.putShort(PRIORITY).putShort((short) target.weight()).putShort((short) target.port());
             nameWithAddress(target.host(), domain);
         });
     }
 
     void nameServer(Host server, Domain domain) {
-        answers += add(Question.HEADER_BYTES, RecordType.NS, () -> nameWithAddress(server, domain));
+        answers += add(Question.HEADER_BYTES, RecordType.NS, ttlSeconds(), () -> nameWithAddress(server, domain));
     }
 
     /** As the answer where it was asked for; else as the authority that says how long to remember that there is none (RFC 2308). */
     void startOfAuthority(Host server, Domain domain, long logIndex) {
         int apex =
                 Question.HEADER_BYTES + question.name().bytes() - domain.apex().bytes();
-        int added = add(apex, RecordType.SOA, () -> {
+        int added = add(apex, RecordType.SOA, ttlSeconds(), () -> {
             domain.nameOf(server).writeTo(out);
             domain.apex().child("hostmaster").writeTo(out);
             out.putInt((int) logIndex);
@@ -103,7 +145,7 @@ final class Reply {
         }
     }
 
-    byte[] finish(ResponseCode code) {
+    byte[] finish(ResponseCode code, boolean recursionAvailable) {
         out.put(additional.flip());
         if (question.hasEdns()) {
             out.put((byte) 0).putShort(RecordType.OPT.number()).putShort((short) config.maxUdpBytes());
@@ -114,6 +156,7 @@ final class Reply {
                 | (question.flags() & ECHOED)
                 | (code.isAuthoritative() ? AUTHORITATIVE : 0)
                 | (truncated && datagram ? TRUNCATED : 0)
+                | (recursionAvailable ? RECURSION_AVAILABLE : 0)
                 | (code.number() & 0xF);
         out.flip().putShort(question.id()).putShort((short) flags);
         out.putShort((short) (question.echo().hasRemaining() ? 1 : 0));
@@ -132,19 +175,19 @@ final class Reply {
             } else {
                 name.writeTo(additional);
             }
-            body(additional, host.type(), () -> host.writeTo(additional));
+            body(additional, host.type(), ttlSeconds(), () -> host.writeTo(additional));
         }
     }
 
     /** Of the name at an offset; 1 if it fits, else 0. */
-    private int add(int owner, RecordType type, Runnable data) {
+    private int add(int ownerOffset, RecordType type, int ttl, Runnable data) {
         if (truncated) {
             return 0;
         }
         int before = out.position();
         int additionalBefore = additional.position();
-        pointer(out, owner);
-        body(out, type, data);
+        pointer(out, ownerOffset);
+        body(out, type, ttl, data);
         if (out.position() + additional.position() > room) {
             out.position(before);
             additional.position(additionalBefore);
@@ -155,9 +198,7 @@ final class Reply {
         return 1;
     }
 
-    private void body(ByteBuffer to, RecordType type, Runnable data) {
-        // A resolver that kept an alias would follow it for SRV too.
-        int ttl = type == RecordType.CNAME ? 0 : ttlSeconds();
+    private static void body(ByteBuffer to, RecordType type, int ttl, Runnable data) {
         to.putShort(type.number()).putShort(Question.INTERNET).putInt(ttl).putShort((short) 0);
         int begin = to.position();
         data.run();

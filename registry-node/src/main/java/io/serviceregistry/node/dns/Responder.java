@@ -9,6 +9,7 @@ import io.serviceregistry.node.service.DeniedException;
 import io.serviceregistry.node.time.Clock;
 import java.net.InetAddress;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,15 +25,19 @@ final class Responder {
     private final DnsConfig config;
     private final Zone zone;
     private final Lookup lookup;
+    private final Upstream upstream;
+    private final HostResolver hosts;
     private final CallObserver calls;
     private final Clock clock;
     private final Reply.Buffers buffers = new Reply.Buffers();
     private final Map<RecordType, CallObserver.Operation> operations = new EnumMap<>(RecordType.class);
 
-    Responder(DnsConfig config, Zone zone, Lookup lookup, CallObserver calls, Clock clock) {
+    Responder(DnsConfig config, Zone zone, Lookup lookup, Upstream upstream, CallObserver calls, Clock clock) {
         this.config = config;
         this.zone = zone;
         this.lookup = lookup;
+        this.upstream = upstream;
+        this.hosts = new HostResolver(zone, lookup, upstream);
         this.calls = calls;
         this.clock = clock;
     }
@@ -43,7 +48,7 @@ final class Responder {
         if (question.isEmpty()) {
             dropped();
         }
-        return question.map(asked -> new Exchange(asked, datagram).answer(sender));
+        return question.map(asked -> new Exchange(asked, sender, datagram).answer());
     }
 
     /** Counts a message that gets no answer. */
@@ -57,31 +62,59 @@ final class Responder {
 
     private final class Exchange {
         private final Question question;
+        private final InetAddress sender;
         private final boolean datagram;
+        private final boolean mayRecurse;
         private final long beganNanos = clock.monotonicNanos();
 
-        Exchange(Question question, boolean datagram) {
+        Exchange(Question question, InetAddress sender, boolean datagram) {
             this.question = question;
+            this.sender = sender;
             this.datagram = datagram;
+            this.mayRecurse = config.recursion().forwardsFor(sender);
         }
 
-        CompletableFuture<byte[]> answer(InetAddress sender) {
+        CompletableFuture<byte[]> answer() {
             if (question.verdict() != ResponseCode.NOERROR) {
                 return CompletableFuture.completedFuture(refuse(question.verdict()));
             }
             return zone.findDomain(question.name())
                     .map(domain -> lookup.find(sender, domain.subjectOf(question.name()))
-                            .thenApply(finding -> tell(domain, finding))
+                            .thenCompose(finding -> resolveHosts(domain, finding))
                             .exceptionally(this::fail))
-                    .orElseGet(() -> CompletableFuture.completedFuture(refuse(ResponseCode.REFUSED)));
+                    .orElseGet(this::forward);
         }
 
-        private byte[] tell(Domain domain, Finding finding) {
+        private CompletableFuture<byte[]> forward() {
+            if (!mayRecurse || !question.desiresRecursion()) {
+                return CompletableFuture.completedFuture(refuse(ResponseCode.REFUSED));
+            }
+            return upstream.exchange(question)
+                    .thenApply(response -> response.map(this::relay).orElseGet(() -> refuse(ResponseCode.SERVFAIL)))
+                    .exceptionally(this::fail);
+        }
+
+        private byte[] relay(byte[] response) {
+            Reply reply = begin();
+            if (!reply.canRelay(response)) {
+                return finish(reply, ResponseCode.NOERROR, "TRUNCATED");
+            }
+            count("FORWARDED");
+            return response;
+        }
+
+        private CompletableFuture<byte[]> resolveHosts(Domain domain, Finding finding) {
+            return hosts.resolve(sender, question.type(), finding.records())
+                    .thenApply(resolved -> resolved.map(chains -> tell(domain, finding, chains))
+                            .orElseGet(() -> refuse(ResponseCode.SERVFAIL)));
+        }
+
+        private byte[] tell(Domain domain, Finding finding, Map<Host, List<HostRecord>> chains) {
             if (!finding.code().isAuthoritative()) {
                 return refuse(finding.code());
             }
             Reply reply = begin();
-            zone.fill(reply, question, domain, finding);
+            zone.fill(reply, question, domain, finding, chains);
             return finish(reply, finding.code(), outcome(finding, reply));
         }
 
@@ -107,8 +140,12 @@ final class Responder {
         }
 
         private byte[] finish(Reply reply, ResponseCode code, String outcome) {
+            count(outcome);
+            return reply.finish(code, mayRecurse);
+        }
+
+        private void count(String outcome) {
             operation(question.type()).answered(outcome, clock.monotonicNanos() - beganNanos);
-            return reply.finish(code);
         }
     }
 

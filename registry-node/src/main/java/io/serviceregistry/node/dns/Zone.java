@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
@@ -14,6 +15,7 @@ final class Zone {
     private final List<Domain> domains;
     private final Host server;
     private final Random random;
+    private final int ttlSeconds;
 
     /** {@code ownHost} is named as the name server. */
     Zone(DnsConfig config, String ownHost, Random random) {
@@ -23,13 +25,24 @@ final class Zone {
                 .toList();
         this.server = Host.of(ownHost).orElse(new Host(RecordType.CNAME, "invalid"));
         this.random = random;
+        this.ttlSeconds = (int) config.ttl().toSeconds();
     }
 
     Optional<Domain> findDomain(Name name) {
         return domains.stream().filter(domain -> name.isWithin(domain.apex())).findFirst();
     }
 
-    void fill(Reply reply, Question question, Domain domain, Finding finding) {
+    /** Returns some of a name's addresses of one type, or else one of its host names: a name has addresses or one alias, never both. */
+    List<HostRecord> hosts(Records records, RecordType type, int most) {
+        // An alias has no TTL, because a resolver that cached it would follow it for SRV too.
+        return (records.hasAddress() ? some(records.hosts(type), most) : some(records.hosts(RecordType.CNAME), 1))
+                .stream()
+                        .map(host -> new HostRecord(host, host.isAddress() ? ttlSeconds : 0))
+                        .toList();
+    }
+
+    /** {@code chains} is the result of the {@link HostResolver} for this question. */
+    void fill(Reply reply, Question question, Domain domain, Finding finding, Map<Host, List<HostRecord>> chains) {
         Records records = finding.records();
         RecordType type = question.type();
         if (type == RecordType.ANY) { // one set of records will do (RFC 8482, 4.1)
@@ -37,14 +50,16 @@ final class Zone {
         }
         if (type == RecordType.SRV) {
             some(records.targets(), reply.tooMany()).forEach(target -> reply.target(target, domain));
+            chains.forEach(reply::additional);
+        } else if (!chains.isEmpty()) {
+            chains.forEach((alias, chain) -> {
+                reply.host(new HostRecord(alias, 0));
+                chain.forEach(reply::host);
+            });
         } else if (type == RecordType.A
                 || type == RecordType.AAAA
                 || (type == RecordType.CNAME && !records.hasAddress())) {
-            // A name has addresses or one alias, never both.
-            (records.hasAddress()
-                            ? some(records.hosts(type), reply.tooMany())
-                            : some(records.hosts(RecordType.CNAME), 1))
-                    .forEach(reply::host);
+            hosts(records, type, reply.tooMany()).forEach(reply::host);
         } else if (type == RecordType.NS && question.name().equals(domain.apex())) {
             reply.nameServer(server, domain);
         }

@@ -163,8 +163,8 @@ class DnsServerTest {
                 address,
                 Plaintext.TLS,
                 Rooms.of(limits, limits, clock).clients());
-        DnsServer server =
-                new DnsServer(listener, zone.config, "n1", zone.discovery, zone, clock, new Random(1), Runnable::run);
+        DnsServer server = new DnsServer(
+                listener, zone.config, "n1", zone.discovery, zone, clock, new Random(1), new Random(2), Runnable::run);
         servers.add(server);
         server.start();
     }

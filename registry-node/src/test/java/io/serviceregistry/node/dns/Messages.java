@@ -2,6 +2,7 @@ package io.serviceregistry.node.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -68,6 +69,25 @@ final class Messages {
                         .array(),
                 11,
                 question[11] + 1);
+    }
+
+    /** Returns a resolver's response to a query without EDNS. A record is {@code OWNER A ADDRESS} or {@code OWNER CNAME NAME}. */
+    static byte[] response(byte[] query, int code, String... records) {
+        ByteBuffer out = ByteBuffer.allocate(10_000).put(query);
+        out.putShort(2, (short) (0x8180 | code)).putShort(6, (short) records.length);
+        for (String record : records) {
+            String[] words = record.split(" ", 3);
+            byte[] head = question(words[1], words[0]);
+            byte[] target = question("A", words[2]);
+            byte[] data = words[1].equals("A")
+                    ? NetUtil.createByteArrayFromIpAddressString(words[2])
+                    : Arrays.copyOfRange(target, 12, target.length - 4);
+            out.put(head, 12, head.length - 12)
+                    .putInt(60)
+                    .putShort((short) data.length)
+                    .put(data);
+        }
+        return Arrays.copyOf(out.array(), out.position());
     }
 
     static byte[] withByte(byte[] message, int offset, int value) {

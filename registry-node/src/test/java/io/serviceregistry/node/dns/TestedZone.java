@@ -45,6 +45,8 @@ final class TestedZone implements CallObserver {
     final DnsConfig config;
     final Discovery discovery;
     long ageMillis;
+    InetAddress sender = InetAddress.getLoopbackAddress();
+    Upstream upstream = Upstream.NONE;
     ReadBarrier barrier = budget -> CompletableFuture.completedFuture(catchUp());
 
     private final ManualClock clock = new ManualClock();
@@ -69,6 +71,7 @@ final class TestedZone implements CallObserver {
                 config,
                 new Zone(config, "10.9.9.9", new Random(1)),
                 new Lookup(config, discovery, thread, thread),
+                query -> upstream.exchange(query),
                 this,
                 clock);
     }
@@ -114,7 +117,7 @@ final class TestedZone implements CallObserver {
     }
 
     Optional<CompletableFuture<byte[]>> send(byte[] datagram) {
-        return responder.answer(datagram, InetAddress.getLoopbackAddress(), true);
+        return responder.answer(datagram, sender, true);
     }
 
     Messages.Answer answer(CompletableFuture<byte[]> answer) {

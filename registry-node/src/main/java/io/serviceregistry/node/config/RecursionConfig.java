@@ -1,0 +1,53 @@
+package io.serviceregistry.node.config;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/**
+ * The keys of the section {@code dns} for names outside its domains.
+ *
+ * @param recursors the resolvers for those names; empty to resolve none
+ * @param clients the callers whose queries for such names are forwarded
+ */
+public record RecursionConfig(List<InetSocketAddress> recursors, List<Network> clients) {
+    static final String RECURSORS = "dns.recursors";
+    static final String CLIENTS = "dns.recursion-clients";
+
+    /** A query may try each in turn. */
+    private static final int MAX_RECURSORS = 8;
+
+    private static final int DNS_PORT = 53;
+
+    public RecursionConfig {
+        recursors = List.copyOf(recursors);
+        clients = List.copyOf(clients);
+        if (recursors.size() > MAX_RECURSORS) {
+            throw new ConfigException(RECURSORS, recursors.size(), "at most " + MAX_RECURSORS + " addresses");
+        }
+    }
+
+    static RecursionConfig read(ConfigValues values) {
+        return new RecursionConfig(
+                values.list(RECURSORS).stream().map(RecursionConfig::recursor).toList(),
+                values.list(CLIENTS).stream()
+                        .map(text -> Network.parse(CLIENTS, text))
+                        .toList());
+    }
+
+    /** Returns true if this caller may use the node as a resolver for other domains. */
+    public boolean forwardsFor(InetAddress caller) {
+        return !recursors.isEmpty() && clients.stream().anyMatch(network -> network.contains(caller));
+    }
+
+    /** A host name is rejected: resolving it could depend on this node. */
+    private static InetSocketAddress recursor(String text) {
+        Address address = text.matches("([^:]*|\\[.*]):[^:]*")
+                ? Address.parse(RECURSORS, text)
+                : new Address(text.replaceFirst("^\\[(.*)]$", "$1"), DNS_PORT);
+        return Network.findAddress(address.host())
+                .map(host -> new InetSocketAddress(host, address.port()))
+                .orElseThrow(() -> new ConfigException(
+                        RECURSORS, text, "an IP address with an optional port, such as 10.0.0.2 or [fd00::2]:5353"));
+    }
+}

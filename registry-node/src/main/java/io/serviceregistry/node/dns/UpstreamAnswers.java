@@ -1,0 +1,76 @@
+package io.serviceregistry.node.dns;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Reads the A, AAAA and CNAME records in the answer section of a resolver's response. */
+final class UpstreamAnswers {
+    /** Labels and pointers of one name. A valid name has at most 127 labels; the limit ends a loop of pointers. */
+    private static final int MAX_STEPS = 256;
+
+    private UpstreamAnswers() {}
+
+    /** Returns the records by the name of their owner, in lower case; none if the message is malformed. */
+    static Map<Name, List<HostRecord>> read(byte[] response) {
+        Map<Name, List<HostRecord>> records = new HashMap<>();
+        try {
+            ByteBuffer in = ByteBuffer.wrap(response).position(Question.HEADER_BYTES);
+            name(in);
+            in.getInt(); // type and class of the question
+            for (int left = in.getChar(6); left > 0; left--) {
+                readRecord(in, records);
+            }
+            return records;
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            return Map.of();
+        }
+    }
+
+    private static void readRecord(ByteBuffer in, Map<Name, List<HostRecord>> records) {
+        Name owner = name(in);
+        RecordType type = RecordType.of(in.getChar());
+        boolean internet = in.getShort() == Question.INTERNET;
+        int ttlSeconds = Math.max(0, in.getInt());
+        int length = in.getChar();
+        ByteBuffer atData = in.duplicate();
+        String digits = HexFormat.of().formatHex(take(in, length));
+        if (internet) {
+            (type == RecordType.CNAME ? Host.of(String.join(".", name(atData).labels())) : Host.ofDigits(digits))
+                    .filter(host -> host.type() == type)
+                    .ifPresent(host -> records.computeIfAbsent(owner, first -> new ArrayList<>())
+                            .add(new HostRecord(host, ttlSeconds)));
+        }
+    }
+
+    /** Advances the buffer to the end of the name, or past its first pointer. */
+    private static Name name(ByteBuffer in) {
+        List<String> labels = new ArrayList<>();
+        ByteBuffer at = in;
+        for (int step = 0; step < MAX_STEPS; step++) {
+            int length = Byte.toUnsignedInt(at.get());
+            if (length == 0) {
+                return new Name(labels);
+            }
+            if (length >= Name.POINTER) {
+                int offset = ((length - Name.POINTER) << Byte.SIZE) | Byte.toUnsignedInt(at.get());
+                at = in.duplicate().position(offset);
+            } else {
+                labels.add(new String(take(at, length), StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT));
+            }
+        }
+        throw new IllegalArgumentException("a name does not end");
+    }
+
+    private static byte[] take(ByteBuffer in, int length) {
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return bytes;
+    }
+}
