@@ -22,6 +22,7 @@ final class ServiceRecords {
 
     private final DnsConfig config;
     private final Map<ServiceKey, ListedService> kept = new LinkedHashMap<>(16, 0.75f, true);
+    private final TagNames tagNames = new TagNames();
     private long keptSize;
 
     ServiceRecords(DnsConfig config) {
@@ -30,13 +31,16 @@ final class ServiceRecords {
 
     /** Empty without a healthy instance that the caller may see. */
     Optional<Records> find(ReadView from, Subject subject) {
+        ServiceKey chosen = null;
+        String tag = "";
         for (Subject reading : readings(subject)) {
-            Optional<ServiceKey> service = Spellings.find(from, key(reading));
-            if (service.isPresent()) {
-                return listed(from.view(), service.get()).find(reading.tag());
+            ServiceKey service = Spellings.find(from, key(reading)).orElse(null);
+            if (service != null && (chosen == null || !tagNames.mayHide(from, chosen, service))) {
+                chosen = service;
+                tag = reading.tag();
             }
         }
-        return Optional.empty();
+        return chosen == null ? Optional.empty() : listed(from.view(), chosen).find(tag);
     }
 
     /** True when the caller may not know whether there is such a service. */

@@ -1,0 +1,79 @@
+package io.serviceregistry.node.dns;
+
+import static io.serviceregistry.node.dns.TestedZone.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.core.access.Identity;
+import io.serviceregistry.node.core.access.Rule;
+import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.command.RevokeGrant;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.Gates;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** With authorization enforced, a registrant cannot take over a tag name or a node name. */
+class AliasPermissionsTest {
+    private final TestedZone zone = new TestedZone(Map.of());
+
+    @BeforeEach
+    void enforce() {
+        zone.apply(new RaiseFeatureLevel(zone.leader.term(), FeatureLevel.NEWEST));
+        zone.operate(new SetClosed(true));
+        zone.operate(new SetGrant(Identity.ANONYMOUS, List.of(Gates.rule(Verb.DISCOVER, "*")), null, null, ""));
+    }
+
+    @Test
+    void aServiceDoesNotAnswerForATagOfAnotherTeam() {
+        allow("alpha", "alpha*");
+        register(instance("payments", "p", "10.0.0.1").tags(List.of("alpha", "alpha.v2")));
+        Stream.of("alpha.payments", "alpha.v2.PAYMENTS", "alpha-unused.payments", "alpha.own")
+                .forEach(service -> register(instance(service, "x", "10.6.6.6")));
+
+        assertThat(addresses("alpha.payments.service")).containsExactly("10.0.0.1");
+        assertThat(addresses("alpha.v2.payments.service")).containsExactly("10.0.0.1");
+        assertThat(addresses("alpha-unused.payments.service")).isEmpty();
+        assertThat(addresses("alpha.own.service")).containsExactly("10.6.6.6");
+        assertThat(addresses("_alpha.payments._tcp.service")).containsExactly("10.6.6.6");
+
+        zone.operate(new RevokeGrant("token:alpha"));
+        assertThat(addresses("alpha.payments.service")).containsExactly("10.0.0.1");
+
+        allow("alpha", "alpha*", "payments");
+        assertThat(addresses("alpha.payments.service")).containsExactly("10.6.6.6");
+    }
+
+    @Test
+    void aTagDoesNotAnswerForAServiceOfAnotherTeam() {
+        allow("billing", "billing");
+        register(instance("eu.billing", "e", "10.0.0.1"));
+        register(instance("billing", "x", "10.6.6.6").tags(List.of("eu", "us")));
+        allow("us", "us.billing");
+        register(instance("us.billing", "u", "10.0.0.2"));
+
+        assertThat(addresses("eu.billing.service")).containsExactly("10.0.0.1");
+        assertThat(addresses("us.billing.service")).containsExactly("10.0.0.2");
+    }
+
+    private void allow(String token, String... services) {
+        zone.operate(Gates.grant(
+                token,
+                Stream.of(services).map(name -> Gates.rule(Verb.REGISTER, name)).toArray(Rule[]::new)));
+    }
+
+    private void register(InstanceSpec.Builder instance) {
+        zone.operate(Fixtures.register(instance.build()));
+    }
+
+    private List<String> addresses(String name) {
+        return zone.ask("A", name + ".consul").data();
+    }
+}
