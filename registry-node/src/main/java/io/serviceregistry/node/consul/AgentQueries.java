@@ -109,12 +109,12 @@ record AgentQueries(Catalogs catalogs, Answers answers, Shapes shapes) {
     }
 
     private static Stream<Listing> all(Call call, Seen seen) {
-        return seen.own(seen.catalog().ofNode(call.node().name()));
+        return seen.own(seen.catalog().ofNode(call.node().name())).sorted(NodeClaims.BY_TRUST);
     }
 
     private static Listing one(Call call, Seen seen) {
         return seen.own(seen.catalog().withId(call.node().name(), call.name()))
-                .max(Comparator.comparing(Listing::isOfThisDoor))
+                .max(NodeClaims.BY_TRUST)
                 .orElseThrow(() -> Refusal.unknown("service", call.name()));
     }
 }

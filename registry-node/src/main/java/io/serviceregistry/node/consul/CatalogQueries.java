@@ -12,6 +12,7 @@ import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.service.DeniedException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -101,7 +102,8 @@ record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
                 call,
                 Topic.EVERYTHING,
                 seen -> new Answers.Rows(seen.catalog().lookups().byNode().names().stream()
-                        .flatMap(node -> chosen(call, seen, seen.catalog().ofNode(node)).findFirst().stream())
+                        .flatMap(node ->
+                                chosen(call, seen, seen.catalog().ofNode(node)).max(NodeClaims.BY_TRUST).stream())
                         .map(listing -> shapes.node(listing.document().node()))
                         .filter(filter)));
     }
@@ -109,12 +111,16 @@ record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
     CompletableFuture<HttpResponse> node(Call call) {
         Predicate<JsonNode> filter = FilterText.read(call, FilterText.OF_SERVICE);
         return list(call, new Topic(Topic.Kind.NODE, call.name()), seen -> {
-            List<Listing> listings =
-                    seen.discoverable(seen.catalog().ofNode(call.name())).toList();
+            List<Listing> listings = seen.discoverable(seen.catalog().ofNode(call.name()))
+                    .sorted(NodeClaims.BY_TRUST)
+                    .toList();
             return listings.isEmpty()
                     ? NullNode.getInstance()
                     : Map.of(
-                            "Node", shapes.node(listings.get(0).document().node()),
+                            "Node",
+                                    shapes.node(Collections.max(listings, NodeClaims.BY_TRUST)
+                                            .document()
+                                            .node()),
                             "Services",
                                     Shapes.byField(
                                             "ID",

@@ -38,8 +38,24 @@ record Document(
         extraMeta = Objects.requireNonNullElse(extraMeta, Map.of()); // absent in the JSON
     }
 
-    /** A node in Consul's sense: a host of services, within which their ids are unique. */
-    record Node(String name, String address, Map<String, String> meta) {}
+    /**
+     * A node in Consul's sense: a host of services, within which their ids are unique.
+     *
+     * @param guest true if the registrant lacked the permission for the node's name; see {@link NodeClaims}
+     */
+    record Node(
+            String name,
+            String address,
+            Map<String, String> meta,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean guest) {
+        Node(String name, String address, Map<String, String> meta) {
+            this(name, address, meta, false);
+        }
+
+        Node asGuest(boolean isGuest) {
+            return new Node(name, address, meta, isGuest);
+        }
+    }
 
     /** As it was registered: {@code address} may be empty, and {@code tags} have their order and their spaces. */
     record Service(

@@ -29,7 +29,7 @@ record Export(Place place, ObjectNode body) {
     static Export of(Catalog catalog, Listing listing, String clusterId) {
         Place place = new Place(
                 (ownNode(clusterId) + '-' + listing.node()).toLowerCase(Locale.ROOT),
-                listing.isOfThisDoor() ? listing.id() : listing.name() + ':' + listing.id());
+                listing.isOfThisDoor() && !listing.isGuest() ? listing.id() : listing.name() + ':' + listing.id());
         String host = listing.document().host();
         String address = listing.document().service().address();
         ObjectNode service = Shapes.definition(catalog, listing)

@@ -61,6 +61,10 @@ record Listing(InstanceView view, Document document) {
         return spec().origin().door().equals(Document.DOOR);
     }
 
+    boolean isGuest() {
+        return document.node().guest();
+    }
+
     /** The bridge would undo a change of its copy. */
     void requireOriginal() {
         if (document.copied()) {
@@ -122,8 +126,11 @@ record Listing(InstanceView view, Document document) {
             checks.add(away(SERVICE_MAINTENANCE + id(), "Service Maintenance Mode", reason));
         }
         if (!maintenance().ofNode().isEmpty()) {
+            // Clients apply a check of the node to all its services, so a guest's is one of its own service.
             checks.add(away(
-                    NODE_MAINTENANCE, "Node Maintenance Mode", maintenance().ofNode()));
+                    isGuest() ? NODE_MAINTENANCE + ':' + id() : NODE_MAINTENANCE,
+                    "Node Maintenance Mode",
+                    maintenance().ofNode()));
         }
         return checks;
     }

@@ -37,7 +37,7 @@ record MaintenanceWrites(Attempts attempts, Registrations registrations, Adminis
     CompletableFuture<Void> ofNode(Call call) {
         String reason = reason(call);
         return attempts.write(call, seen -> {
-            List<Listing> listings = seen.wholeNode(call.node().name()).toList();
+            List<Listing> listings = seen.wholeNode(call, call.node().name()).toList();
             if (listings.isEmpty() && !reason.isEmpty()) {
                 throw Refusal.invalid(
                         "The node " + Quoted.of(call.node().name()) + " has no service; its maintenance is not served");

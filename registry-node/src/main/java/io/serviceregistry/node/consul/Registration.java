@@ -136,6 +136,10 @@ record Registration(
         return new Registration(node, name, service, meta, others, maintenance);
     }
 
+    Registration on(Document.Node other) {
+        return new Registration(other, name, service, meta, checks, maintenance);
+    }
+
     Registration with(Document.Maintenance other) {
         return new Registration(node, name, service, meta, checks, other);
     }

@@ -49,10 +49,13 @@ record Seen(Catalog catalog, ReadView from) {
         return writable(catalog.withCheck(node, checkId)).findFirst();
     }
 
-    /** The instances that this door has put on a node, for a write to all of them or none. */
-    Stream<Listing> wholeNode(String node) {
-        List<Listing> listings =
-                catalog.ofNode(node).filter(Listing::isOfThisDoor).toList();
+    /** The instances that this door has put on a node, for a write to all of them or none. A guest cannot block the node's owner. */
+    Stream<Listing> wholeNode(Call call, String node) {
+        boolean owner = NodeClaims.mayClaim(call, this, node);
+        List<Listing> listings = catalog.ofNode(node)
+                .filter(Listing::isOfThisDoor)
+                .filter(listing -> !owner || !listing.isGuest() || may(Verb.REGISTER, listing))
+                .toList();
         if (writable(listings.stream()).count() < listings.size()) {
             throw new Refusal(403, "Permission denied: the node has a service that the caller may not register");
         }

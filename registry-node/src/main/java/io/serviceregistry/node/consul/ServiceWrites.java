@@ -95,7 +95,16 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
                         service.text("Service"),
                         service)
                 .with(checks);
-        return attempts.write(call, seen -> register(call, seen, registration, check -> true));
+        boolean skipNode = body.flag("SkipNodeUpdate");
+        return attempts.write(call, seen -> {
+            NodeClaims.Update update = NodeClaims.update(call, seen, registration, skipNode);
+            return Attempts.each(update.followers().stream(), other -> move(call, seen, other, update.node()))
+                    .thenCompose(moved -> register(call, seen, registration.on(update.node()), check -> true));
+        });
+    }
+
+    private CompletableFuture<?> move(Call call, Seen seen, Listing listing, Document.Node to) {
+        return put(call, seen, Registration.of(listing).on(to.asGuest(listing.isGuest())));
     }
 
     /** What is not there counts as removed. */
@@ -112,7 +121,7 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
                         seen.findByCheck(node, checkId).stream(), listing -> removeCheck(call, seen, listing, checkId));
             }
             return Attempts.each(
-                    serviceId.isEmpty() ? seen.wholeNode(node) : seen.find(node, serviceId).stream(),
+                    serviceId.isEmpty() ? seen.wholeNode(call, node) : seen.find(node, serviceId).stream(),
                     listing -> remove(call, listing));
         });
     }
@@ -139,7 +148,7 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
                 .findAny()
                 .map(old -> given.after(Definition.of(old), kept).with(old.maintenance()))
                 .orElseGet(() -> given.with(new Document.Maintenance("", maintenanceOf(node, seen))));
-        return put(call, seen, registration)
+        return put(call, seen, registration.on(given.node().asGuest(!NodeClaims.mayClaim(call, seen, node))))
                 .thenCompose(done -> Attempts.each(renamed.stream(), old -> remove(call, old)));
     }
 

@@ -1,6 +1,10 @@
 package io.serviceregistry.node.dns;
 
+import io.serviceregistry.node.consul.NodeClaims;
+import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.service.Aliases;
 import io.serviceregistry.node.service.ReadView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses of Consul's nodes, whose instances have ids of the form {@code NODE/ID}. A node is at the address that it is named after,
- * or else where its oldest living instance is: anybody may choose such an id, and a newcomer is not to take the name.
+ * or else at the node address of its oldest living instance that has the permission for the name (see {@link NodeClaims}). If none was
+ * registered through the Consul API, it is at the host of the oldest other one.
  *
  * <p>The catalog has no order by node, so an index says where to look, and the view of the question says what is there. The index is made
  * on another thread, for all questions that it has failed meanwhile; where nobody asks for nodes there is none. Confined to the door's
@@ -28,12 +33,13 @@ final class NodeRecords {
     /** Before an index is made: questions cause four walks of the catalog a second at most. */
     static final Duration GATHER = Duration.ofMillis(250);
 
-    private record Index(long revision, Map<String, List<InstanceKey>> byNode) {}
+    private record Index(
+            long revision, Map<String, List<InstanceKey>> byNode, PerRevision<String, Optional<Records>> found) {}
 
     private final String namespace;
     private final ScheduledExecutorService thread;
     private final Executor background;
-    private Index index = new Index(-1, Map.of());
+    private Index index = new Index(-1, Map.of(), new PerRevision<>());
     private CompletableFuture<Void> making = CompletableFuture.completedFuture(null);
     private @Nullable ReadView newest;
 
@@ -45,13 +51,49 @@ final class NodeRecords {
 
     /** Empty says nothing until {@link #catchUp} has completed for this view. */
     Optional<Records> find(ReadView from, String node) {
-        return index.byNode().getOrDefault(node, List.of()).stream()
+        return index.byNode().containsKey(node)
+                ? index.found().get(from, node, any -> findHost(from, node).map(Records::of))
+                : Optional.empty();
+    }
+
+    private Optional<Host> findHost(ReadView from, String node) {
+        List<InstanceSpec> instances = index.byNode().getOrDefault(node, List.of()).stream()
                 .filter(key -> from.rights().show(key.service()))
                 .flatMap(key -> from.view().find(key).stream())
                 .filter(instance -> instance.held() || !instance.instance().lapsed())
-                .flatMap(instance -> Target.of(instance.instance().spec()).stream())
+                .map(instance -> instance.instance().spec())
+                .toList();
+        Optional<Host> spelled = Host.of(node).filter(Host::isAddress);
+        if (spelled.isPresent()) {
+            return instances.isEmpty() ? Optional.empty() : spelled;
+        }
+        return instances.stream()
+                .flatMap(spec -> claimedThroughConsul(spec).stream())
                 .findFirst()
-                .map(target -> Records.of(Host.of(node).filter(Host::isAddress).orElse(target.host())));
+                .or(() -> claimedById(from, node, instances));
+    }
+
+    private static Optional<Host> claimedThroughConsul(InstanceSpec spec) {
+        return NodeClaims.of(spec)
+                .filter(claim -> !claim.guest())
+                .flatMap(claim -> Host.of(claim.address().toLowerCase(Locale.ROOT))
+                        .or(() -> Target.of(spec).map(Target::host)));
+    }
+
+    /** Other protocols accept any id, so the permission for the name is checked here. */
+    private Optional<Host> claimedById(ReadView from, String node, List<InstanceSpec> instances) {
+        boolean open = from.rights().open();
+        if (!open) {
+            var unused = catchUp(from); // the index may lack a newer claim that takes precedence
+        }
+        Need name = Aliases.need(namespace, node);
+        return instances.stream()
+                .filter(spec -> NodeClaims.of(spec).isEmpty())
+                .filter(spec ->
+                        open || Aliases.allRegistrantsMay(from, spec.key().service(), name))
+                .flatMap(spec -> Target.of(spec).stream())
+                .findFirst()
+                .map(Target::host);
     }
 
     /** Completes on the door's thread, once the index is as new as a view. */
@@ -84,6 +126,6 @@ final class NodeRecords {
                         .add(key);
             }
         }
-        return new Index(from.state().revision(), byNode);
+        return new Index(from.state().revision(), byNode, new PerRevision<>());
     }
 }

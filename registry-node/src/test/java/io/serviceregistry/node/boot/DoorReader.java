@@ -141,7 +141,7 @@ enum DoorReader {
 
     /** By the JDK's resolver, which shares no code with the door. */
     @SuppressWarnings("BanJNDI") // asks the test's own node, and for text alone
-    private static List<String> records(DoorsOfNode at, String name, String type) throws NamingException {
+    static List<String> records(DoorsOfNode at, String name, String type) throws NamingException {
         Properties settings = new Properties();
         settings.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         settings.setProperty(Context.PROVIDER_URL, "dns://127.0.0.1:" + at.dnsPort());

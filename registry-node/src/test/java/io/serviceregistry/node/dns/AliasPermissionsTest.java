@@ -12,6 +12,7 @@ import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.Gates;
 import java.util.List;
@@ -61,6 +62,30 @@ class AliasPermissionsTest {
 
         assertThat(addresses("eu.billing.service")).containsExactly("10.0.0.1");
         assertThat(addresses("us.billing.service")).containsExactly("10.0.0.2");
+    }
+
+    @Test
+    void anInstanceIdClaimsANodeNameOnlyWithThePermissionForIt() {
+        allow("alpha", "alpha-*");
+        allow("db", "postgres", "db-*");
+        Stream.of("DB-1/x", "unused/x", "alpha-1/x").forEach(id -> register(instance("alpha-x", id, "10.6.6.6")));
+        register(instance("postgres", "db-1/p", "10.0.0.1"));
+
+        assertThat(addresses("db-1.node")).containsExactly("10.0.0.1");
+        assertThat(addresses("unused.node")).isEmpty();
+        assertThat(addresses("alpha-1.node")).containsExactly("10.6.6.6");
+    }
+
+    @Test
+    void aNodeHasTheAddressThatItsOwnerGaveThroughConsul() {
+        String document = "{\"node\": {\"name\": \"db\", \"address\": \"%s\", \"guest\": %s}, \"service\": {}}";
+        register(instance("other", "db/x", "10.6.6.5"));
+        register(instance("guest", "db/x", "10.6.6.6")
+                .origin(new Origin("consul", document.formatted("10.6.6.6", true))));
+        register(instance("postgres", "db/p", "172.17.0.5")
+                .origin(new Origin("consul", document.formatted("10.0.0.1", false))));
+
+        assertThat(addresses("db.node")).containsExactly("10.0.0.1");
     }
 
     private void allow(String token, String... services) {
