@@ -31,7 +31,7 @@ final class XmlWriter {
         }
         boolean isMetadata = name.equals("metadata");
         xml.append('<').append(name);
-        if (isMetadata && value.isObject() && value.isEmpty()) {
+        if (isMetadata && value.isObject() && !hasWritableKey(value)) {
             // As Eureka writes it. Without an attribute, Netflix' Jackson codec misreads the rest of the document.
             xml.append(" class=\"java.util.Collections$EmptyMap\"");
         }
@@ -55,6 +55,11 @@ final class XmlWriter {
             }
         }
         xml.append("</").append(name).append('>');
+    }
+
+    private static boolean hasWritableKey(JsonNode metadata) {
+        return metadata.properties().stream()
+                .anyMatch(entry -> XmlNames.escape(entry.getKey()).length() <= MAX_NAME);
     }
 
     /** XML 1.0 has no way to say most control characters. */

@@ -58,6 +58,9 @@ class EurekaBodiesFuzzTest {
         String xml =
                 XmlWriter.instance(longest.adding(Map.of("名".repeat(167), "v")).json());
         assertThat(read(xml.getBytes(UTF_8))).isEqualTo(longest);
+        assertThat(XmlWriter.instance(
+                        GOOD.withMetadata(Map.of("k".repeat(1_001), "v")).json()))
+                .contains("<metadata class=\"java.util.Collections$EmptyMap\"></metadata>");
     }
 
     @Test
