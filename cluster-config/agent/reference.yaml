@@ -111,11 +111,17 @@ services:
 # Docker (--docker-socket): a running container with the label registry.service is registered.
 #
 #   registry.port=80, registry.scheme=http         make the endpoint, at the container's address; default: its only TCP port
+#   registry.port=8125/udp, or registry.scheme=udp a UDP service; default if the port, or the container, is exposed for UDP alone
 #   registry.network=NAME                          which address, if it has several
 #   registry.endpoint=URI                          what callers get instead, such as a published port; needed in the host's network
 #   registry.id                                    default: the container's short id
 #   registry.namespace, .zone, .weight, .ttl, .remove-after, .tags=A,B, .metadata.KEY
-#   registry.check.http=/health, registry.check.interval=5s, ...    one check; default: tcp
+#   registry.check.http=/health, registry.check.interval=5s, ...    one check; default: tcp, and none for UDP
+#   registry.check.port=8126                       check another TCP port of the container than that of the endpoint
+#
+# A container's HEALTHCHECK is one more check, named docker: critical while the container is starting or unhealthy. After a restart
+# of the container, its checks start again from their initial status. A container with --network container:NAME has the address of
+# NAME, and its exposed ports too unless NAME has the label registry.service itself.
 #
 # Images bring labels too. So a label's check reaches only the container's own address, and never runs a command.
 # A label can name any service that the agent may register: give the agent no more rights than its containers need.

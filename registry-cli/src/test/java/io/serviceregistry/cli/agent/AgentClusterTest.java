@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.agent.docker.ManualDocker;
 import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.Check;
@@ -34,6 +36,8 @@ import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.RecordingFaults;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -257,6 +261,39 @@ class AgentClusterTest {
         try (ManualDocker restarted = new ManualDocker(socket)) {
             restarted.run(ManualDocker.listOf(ports.get(1), Map.of()));
             soon().untilAsserted(() -> assertGone("boxed"));
+        }
+    }
+
+    @Test
+    void aContainerIsDownWhileItIsUnhealthyAndAfterARestartUntilItsCheckPasses() throws IOException {
+        try (ManualDocker docker = new ManualDocker(agent.folder.resolve("docker.sock"))) {
+            try (ServerSocket service =
+                    new ServerSocket(FreePorts.find(1).get(0), 1_000, InetAddress.getByName("127.0.0.1"))) {
+                // So many failures that only the restart can make the check critical.
+                JsonNode list = ManualDocker.listOf(
+                        service.getLocalPort(),
+                        Map.of(
+                                "registry.service",
+                                "restarted",
+                                "registry.id",
+                                "1",
+                                "registry.check.interval",
+                                "1s",
+                                "registry.check.timeout",
+                                "1s",
+                                "registry.check.failures",
+                                "100"));
+                ((ObjectNode) list.get(0)).put("Status", "Up 1 minute (unhealthy)");
+                docker.run(list);
+                awaitStatus("restarted", DOWN);
+                ((ObjectNode) list.get(0)).put("Status", "Up 1 minute (healthy)");
+                docker.run(list);
+                awaitStatus("restarted", UP);
+            }
+
+            docker.restart();
+
+            awaitStatus("restarted", DOWN);
         }
     }
 

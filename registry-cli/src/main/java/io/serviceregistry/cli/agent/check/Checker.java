@@ -73,7 +73,10 @@ public final class Checker implements AutoCloseable {
                 view.close();
             };
         }
-        return () -> {}; // the service reports
+        if (question instanceof Question.Known known) {
+            listener.accept(known.result());
+        }
+        return () -> {}; // nothing runs
     }
 
     @Override

@@ -25,18 +25,23 @@ public final class InstanceChecks {
     private final Checker checker;
     private Map<String, Started> checks = new LinkedHashMap<>();
     private List<Endpoint> endpoints = List.of();
+    private long incarnation;
 
     /** None yet. */
     public InstanceChecks(Checker checker) {
         this.checker = checker;
     }
 
-    /** Runs these from now on. An equal check runs on; an edited one begins with its last result, unless the instance has moved. */
+    /**
+     * Runs these from now on. An equal check runs on; an edited one begins with its last result, unless the instance has moved. After a
+     * restart of its process, all checks start again, and their initial status is reported at once.
+     */
     public void define(Definition instance, long nowNanos) {
         boolean moved = !endpoints.equals(instance.spec().endpoints());
+        boolean restarted = incarnation != 0 && incarnation != instance.incarnation();
         Map<String, Started> next = new LinkedHashMap<>();
         for (CheckDefinition check : instance.checks()) {
-            Started former = checks.get(check.name());
+            Started former = restarted ? null : checks.get(check.name());
             if (former != null && former.definition.equals(check)) {
                 checks.remove(check.name());
                 next.put(check.name(), former);
@@ -44,9 +49,10 @@ public final class InstanceChecks {
                 Check first = former == null || moved
                         ? new Check(check.name(), check.initial(), NO_RESULT)
                         : former.result(nowNanos);
-                next.put(check.name(), new Started(check, first, nowNanos));
+                next.put(check.name(), new Started(check, first, restarted, nowNanos));
             }
         }
+        incarnation = instance.incarnation();
         stop();
         checks = next;
         endpoints = instance.spec().endpoints();
@@ -84,14 +90,18 @@ public final class InstanceChecks {
     private final class Started {
         private final CheckDefinition definition;
         private final Check first;
+        /** Whether {@link #first} is reported without waiting for a probe. */
+        private final boolean firstIsCertain;
+
         private final Runnable end;
         private volatile @Nullable Check latest;
         /** Its start, or the service's last report. */
         private long sinceNanos;
 
-        Started(CheckDefinition definition, Check first, long nowNanos) {
+        Started(CheckDefinition definition, Check first, boolean firstIsCertain, long nowNanos) {
             this.definition = definition;
             this.first = first;
+            this.firstIsCertain = firstIsCertain;
             this.sinceNanos = nowNanos;
             this.end = checker.start(definition, first.status(), this::found);
         }
@@ -107,6 +117,7 @@ public final class InstanceChecks {
 
         boolean awaitsFirstResult(long nowNanos) {
             return latest == null
+                    && !firstIsCertain
                     && first.status() == CheckStatus.CRITICAL
                     && !isReported()
                     && nowNanos - sinceNanos < timeToPass().toNanos();

@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.agent.definition;
 
+import io.serviceregistry.checks.Finding;
 import io.serviceregistry.checks.HttpQuestion;
 import io.serviceregistry.checks.Target;
 import io.serviceregistry.client.InstanceKey;
@@ -23,6 +24,9 @@ public sealed interface Question {
 
     /** How another instance is; with an empty id, the best of its service. */
     record Alias(InstanceKey other) implements Question {}
+
+    /** A result that is part of the definition, such as that of a container's HEALTHCHECK. */
+    record Known(Finding result) implements Question {}
 
     /** Nothing is asked: the service reports, at least so often. */
     record Reported(Duration ttl) implements Question {}

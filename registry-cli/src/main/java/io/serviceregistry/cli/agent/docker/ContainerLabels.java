@@ -5,16 +5,24 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.util.NetUtil;
+import io.serviceregistry.checks.Finding;
+import io.serviceregistry.checks.Schedule;
+import io.serviceregistry.cli.agent.definition.CheckDefinition;
 import io.serviceregistry.cli.agent.definition.Definition;
 import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.agent.definition.DefinitionReader;
 import io.serviceregistry.cli.agent.definition.Definitions;
 import io.serviceregistry.cli.agent.definition.Document;
+import io.serviceregistry.cli.agent.definition.Question;
 import io.serviceregistry.cli.agent.definition.Value;
+import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.client.grpc.EndpointUri;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,28 +41,41 @@ final class ContainerLabels {
             Set.of("service", "id", "namespace", "endpoint", "zone", "weight", "ttl", "remove-after");
     private static final Set<String> ADDRESS_KEYS = Set.of("port", "scheme", "network");
     private static final Pattern OWN_CHECK = Pattern.compile(
-            "http=/.*|tcp=|(grpc|name|interval|timeout|successes|failures|initial|method|statuses|body-contains|skip-verify)=.*");
+            "http=/.*|tcp=|(grpc|port|name|interval|timeout|successes|failures|initial|method|statuses|body-contains|skip-verify)=.*");
+    private static final Pattern PORT_WITH_PROTOCOL = Pattern.compile("(.*)/(tcp|udp)");
+    /** The end of a status such as "Up 3 seconds (health: starting)". */
+    private static final Pattern HEALTH = Pattern.compile("\\((?:health: )?(healthy|unhealthy|starting)\\)");
+
+    /** Not used: the engine runs a HEALTHCHECK. */
+    private static final Schedule NO_SCHEDULE = new Schedule(Duration.ofDays(1), Duration.ofDays(1), 1, 1);
+
     private static final int SHORT_ID = 12;
 
     private final JsonNode container;
     private final String place;
+    private final ContainerNetwork network;
     private final ObjectNode entry = JsonNodeFactory.instance.objectNode();
     private final ObjectNode check = entry.putObject("check");
 
-    private ContainerLabels(JsonNode container) {
+    private ContainerLabels(JsonNode container, JsonNode all) {
         this.container = container;
         this.place = "container " + container.at("/Names/0").asText().replaceFirst("^/", "");
+        this.network = new ContainerNetwork(container, all, place);
     }
 
-    /** Of the answer to {@code GET /containers/json}, which also has those that are paused or restarting. */
-    static Definitions read(JsonNode containers) {
+    /**
+     * Reads the response to {@code GET /containers/json}, which also has containers that are paused or restarting.
+     *
+     * @param incarnations returns the {@linkplain Definition#incarnation incarnation} for the id of a running container
+     */
+    static Definitions read(JsonNode containers, ToLongFunction<String> incarnations) {
         List<Definition> definitions = new ArrayList<>();
         List<String> mistakes = new ArrayList<>();
         for (JsonNode container : containers) {
             if (container.path("State").asText().equals("running")
                     && container.path("Labels").has(SERVICE)) {
                 try {
-                    definitions.add(new ContainerLabels(container).definition());
+                    definitions.add(new ContainerLabels(container, containers).definition(incarnations));
                 } catch (DefinitionException e) {
                     mistakes.add(e.getMessage());
                 }
@@ -63,29 +84,89 @@ final class ContainerLabels {
         return Definitions.of(definitions, mistakes);
     }
 
-    private Definition definition() {
+    private Definition definition(ToLongFunction<String> incarnations) {
         String id = container.path("Id").asText();
         entry.put("id", id.substring(0, Math.min(SHORT_ID, id.length())));
         container
                 .path("Labels")
                 .properties()
                 .forEach(label -> take(label.getKey(), label.getValue().asText().strip()));
+        boolean udp = isUdp();
+        JsonNode checkPort = check.remove("port");
         // In the network of the host it has no address of its own, and reaches all that the agent does.
-        if (!container.at("/HostConfig/NetworkMode").asText().equals("host")) {
-            String own = findLabel("scheme")
-                            .map(scheme ->
-                                    Value.of(place, "registry.scheme", scheme).name(32))
-                            .orElse("http")
-                    + "://" + NetUtil.toSocketAddressString(address(), port());
-            check.put("endpoint", own);
+        if (!network.isHost()) {
+            String address = network.address(findLabel("network"));
+            String scheme = findLabel("scheme")
+                    .map(label -> Value.of(place, "registry.scheme", label).name(32))
+                    .orElse(udp ? "udp" : "http");
+            String port = findPort().orElseGet(() -> network.onlyPort(udp ? "udp" : "tcp"));
+            String own = uri(scheme, address, "registry.port", port);
+            check.put(
+                    "endpoint",
+                    checkPort == null ? own : uri(scheme, address, "registry.check.port", checkPort.asText()));
             entry.putIfAbsent("endpoint", entry.textNode(own));
         } else if (!entry.has("endpoint")) {
             throw new DefinitionException(place, "has the network of the host (expected: a label registry.endpoint)");
+        } else if (checkPort != null) {
+            EndpointUri.read(entry.path("endpoint").asText().replaceFirst("^[\\w.-]+=", ""))
+                    .ifPresent(own -> check.put(
+                            "endpoint", uri(own.scheme(), own.host(), "registry.check.port", checkPort.asText())));
         }
-        if (!check.has("http") && !check.has("grpc")) {
-            check.put("tcp", "");
+        if (!check.has("http") && !check.has("grpc") && !check.has("tcp")) {
+            if (udp && checkPort == null) {
+                entry.remove("check"); // a UDP port accepts no connection
+            } else {
+                check.put("tcp", "");
+            }
         }
-        return DefinitionReader.ofEntry(Document.json(place, entry.toString()), null);
+        Definition labelled = DefinitionReader.ofEntry(Document.json(place, entry.toString()), null);
+        List<CheckDefinition> checks = new ArrayList<>(labelled.checks());
+        findHealthCheck().ifPresent(checks::add);
+        return new Definition(labelled.spec(), checks, labelled.place(), incarnations.applyAsLong(id));
+    }
+
+    /** The labels decide; otherwise the service uses UDP if its port is exposed for UDP alone. */
+    private boolean isUdp() {
+        Matcher port = PORT_WITH_PROTOCOL.matcher(findLabel("port").orElse(""));
+        if (port.matches()) {
+            return port.group(2).equals("udp");
+        }
+        if (findLabel("scheme").orElse("").equalsIgnoreCase("udp")
+                || findLabel("endpoint").orElse("").matches("(?i)([\\w.-]+=)?udp://.*")) {
+            return true;
+        }
+        List<String> tcp = network.ports("tcp");
+        List<String> udp = network.ports("udp");
+        return findPort()
+                .map(number -> udp.contains(number)
+                        && !tcp.contains(number)
+                        && findLabel("scheme").isEmpty())
+                .orElse(tcp.isEmpty() && !udp.isEmpty());
+    }
+
+    private Optional<String> findPort() {
+        return findLabel("port").map(label -> PORT_WITH_PROTOCOL.matcher(label).replaceFirst("$1"));
+    }
+
+    private String uri(String scheme, String host, String portLabel, String port) {
+        return scheme + "://"
+                + NetUtil.toSocketAddressString(
+                        host, Value.of(place, portLabel, port).number(1, 65_535));
+    }
+
+    /** Returns the result of the container's HEALTHCHECK as a check, if it has one. */
+    private Optional<CheckDefinition> findHealthCheck() {
+        Matcher health = HEALTH.matcher(container.path("Status").asText());
+        if (!health.find()) {
+            return Optional.empty();
+        }
+        String output = "HEALTHCHECK: " + health.group(1);
+        return Optional.of(new CheckDefinition(
+                check.path("name").asText().equals("docker") ? "docker-2" : "docker",
+                new Question.Known(
+                        health.group(1).equals("healthy") ? Finding.passing(output) : Finding.critical(output)),
+                NO_SCHEDULE,
+                CheckStatus.CRITICAL));
     }
 
     private void take(String label, String value) {
@@ -118,44 +199,6 @@ final class ContainerLabels {
         ArrayNode list = entry.arrayNode();
         Stream.of(withCommas.split(",", -1)).filter(item -> !item.isBlank()).forEach(list::add);
         return list;
-    }
-
-    private String address() {
-        JsonNode networks = container.at("/NetworkSettings/Networks");
-        List<String> addresses = findLabel("network")
-                .map(name -> Stream.of(networks.path(name)))
-                .orElseGet(networks::valueStream)
-                .flatMap(network -> Stream.of("IPAddress", "GlobalIPv6Address")
-                        .map(family -> network.path(family).asText(""))
-                        .filter(address -> !address.isEmpty())
-                        .limit(1))
-                .toList();
-        return theOnly(addresses, "addresses", "network");
-    }
-
-    private int port() {
-        List<String> exposed = container
-                .path("Ports")
-                .valueStream()
-                .filter(port -> port.path("Type").asText().equals("tcp"))
-                .map(port -> port.path("PrivatePort").asText())
-                .distinct() // a published port is there for IPv4 and for IPv6
-                .toList();
-        return Value.of(
-                        place,
-                        "registry.port",
-                        findLabel("port").orElseGet(() -> theOnly(exposed, "TCP ports", "port")))
-                .number(1, 65_535);
-    }
-
-    private String theOnly(List<String> found, String what, String label) {
-        if (found.size() != 1) {
-            throw new DefinitionException(
-                    place,
-                    "has " + found.size() + ' ' + what + " (expected: one, or a label registry." + label
-                            + " that names one)");
-        }
-        return found.get(0);
     }
 
     private Optional<String> findLabel(String key) {

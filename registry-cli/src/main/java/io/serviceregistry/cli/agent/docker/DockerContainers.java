@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -18,6 +19,7 @@ import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpObjectAggregator;
@@ -29,10 +31,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.serviceregistry.cli.agent.definition.Definition;
 import io.serviceregistry.cli.agent.definition.Definitions;
 import io.serviceregistry.client.InstanceKey;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,23 +47,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Follows the labelled containers of a Docker engine.
  *
- * <p>An event only says that it is time to list them again, so a lost event or a new connection needs no care. While the engine is
- * away the last list stays in force: containers can outlive it, and their checks tell.
+ * <p>An event triggers a new list, so a lost event or a new connection needs no care. The event {@code die} also reveals a restart that
+ * was too quick for any list. While the engine is away the last list stays in force: containers can outlive it, and their checks tell.
  *
  * <p>Confined to its own thread.
  */
 public final class DockerContainers implements AutoCloseable {
     // Without a version: no single one is accepted by both old and new engines, and the fields read here are in all.
-    private static final String LIST =
-            filtered("/containers/json", "{\"label\":[\"" + ContainerLabels.SERVICE + "\"]}");
-    private static final String EVENTS =
-            filtered("/events", "{\"event\":[\"start\",\"die\",\"pause\",\"unpause\",\"connect\",\"disconnect\"]}");
+    // All containers: one without labels may own the network of one with labels.
+    private static final String LIST = "/containers/json";
+    private static final String EVENTS = "/events?filters="
+            + URLEncoder.encode(
+                    "{\"event\":[\"start\",\"die\",\"pause\",\"unpause\",\"connect\",\"disconnect\",\"health_status\"]}",
+                    UTF_8);
     private static final long TICK_MILLIS = 250;
     private static final int RETRY_TICKS = 4;
     private static final int REFRESH_TICKS = 120;
     private static final int LISTS_PER_EVENT = 2; // nothing promises that the list shows an event at once
     private static final int MAX_SILENT_SECONDS = 30;
     private static final int MAX_LIST_BYTES = 32 << 20; // some 3 KB a container
+    private static final int MAX_EVENT_BYTES = 1 << 20; // an event has all labels of its container
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path socket;
@@ -67,6 +74,10 @@ public final class DockerContainers implements AutoCloseable {
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("agent-docker", true), NioIoHandler.newFactory());
     private Map<InstanceKey, Definition> known = Map.of();
+    /** By the id of each container that has been running since the last list. */
+    private Map<String, Long> incarnations = new HashMap<>();
+
+    private long lastIncarnation;
     private @Nullable Channel events;
     private @Nullable Channel listing;
     private int listsDue;
@@ -126,17 +137,36 @@ public final class DockerContainers implements AutoCloseable {
         listener.accept(new Definitions(known, List.of("Docker at " + socket + ": " + why + "; trying on")));
     }
 
-    private static String filtered(String path, String filters) {
-        return path + "?filters=" + URLEncoder.encode(filters, UTF_8);
-    }
-
     /** The head of the answer counts as an event: what happened before it is in the list that follows. */
     private final class Events extends SimpleChannelInboundHandler<HttpObject> {
+        private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
         @Override
         protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
             listsDue = LISTS_PER_EVENT;
+            if (part instanceof HttpContent chunk) {
+                for (byte next : ByteBufUtil.getBytes(chunk.content())) {
+                    if (next == '\n') {
+                        onEvent(line.toByteArray());
+                        line.reset();
+                    } else if (line.size() < MAX_EVENT_BYTES) {
+                        line.write(next);
+                    }
+                }
+            }
             if (part instanceof LastHttpContent || part.decoderResult().isFailure()) {
                 var unused = context.close();
+            }
+        }
+
+        private void onEvent(byte[] json) {
+            try {
+                JsonNode event = JSON.readTree(json);
+                if (event.path("Action").asText().equals("die")) {
+                    incarnations.remove(event.at("/Actor/ID").asText());
+                }
+            } catch (IOException ignored) {
+                // The list follows in any case.
             }
         }
 
@@ -155,7 +185,11 @@ public final class DockerContainers implements AutoCloseable {
             if (!containers.isArray()) {
                 throw new IOException("answers " + answer.status() + " without a list of containers");
             }
-            Definitions definitions = ContainerLabels.read(containers);
+            Map<String, Long> running = new HashMap<>();
+            Definitions definitions = ContainerLabels.read(
+                    containers,
+                    id -> running.computeIfAbsent(id, absent -> incarnations.getOrDefault(id, ++lastIncarnation)));
+            incarnations = running;
             known = definitions.instances();
             listener.accept(definitions);
             var unused = context.close();

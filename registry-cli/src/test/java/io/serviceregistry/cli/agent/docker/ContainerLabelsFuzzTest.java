@@ -20,7 +20,8 @@ class ContainerLabelsFuzzTest {
             strings = {
                 "scheme=https\nport=8443\ncheck.http=/health?a=b\ncheck.statuses=200,401\ncheck.interval=5s\ncheck.method=GET",
                 "endpoint=grpc://public.example:1\ncheck.grpc=shop.Cart\ntags=a,b\nmetadata.v=1\nttl=15s\nnetwork=bridge",
-                "check.tcp=\nid=a\nweight=7"
+                "check.tcp=\nid=a\nweight=7",
+                "port=53/udp\ncheck.port=8080"
             })
     void labels(String good) {
         assertThat(read(good).instances()).hasSize(1);
@@ -31,9 +32,9 @@ class ContainerLabelsFuzzTest {
             read.instances()
                     .values()
                     .forEach(instance -> assertThat(instance.checks())
-                            .singleElement()
+                            .hasSizeLessThan(2)
                             .extracting("question.target.host")
-                            .isEqualTo("127.0.0.1"));
+                            .isSubsetOf("127.0.0.1"));
         });
     }
 
@@ -45,7 +46,11 @@ class ContainerLabelsFuzzTest {
                 "Ports": [{"PrivatePort": 80, "Type": "tcp"}], "HostConfig": {"NetworkMode": "bridge"},
                 "NetworkSettings": {"Networks": {"bridge": {"IPAddress": "", "GlobalIPv6Address": "::1"}}}}]""";
 
-        Fuzz.text(getClass(), good, JsonProcessingException.class, text -> ContainerLabels.read(json.readTree(text)));
+        Fuzz.text(
+                getClass(),
+                good,
+                JsonProcessingException.class,
+                text -> ContainerLabels.read(json.readTree(text), id -> 1));
     }
 
     private static Definitions read(String lines) {
@@ -53,6 +58,6 @@ class ContainerLabelsFuzzTest {
         lines.lines()
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> labels.put("registry." + pair[0], pair[pair.length - 1]));
-        return ContainerLabels.read(ManualDocker.listOf(80, labels));
+        return ContainerLabels.read(ManualDocker.listOf(80, labels), id -> 1);
     }
 }

@@ -2,15 +2,22 @@ package io.serviceregistry.cli.agent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.checks.Health;
 import io.serviceregistry.checks.Target;
 import io.serviceregistry.cli.agent.definition.CheckDefinition;
+import io.serviceregistry.cli.agent.definition.Definition;
 import io.serviceregistry.cli.agent.definition.Definitions;
 import io.serviceregistry.cli.agent.definition.Question;
+import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.InstanceSpec;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContainerLabelsTest {
     @Test
@@ -37,6 +44,7 @@ class ContainerLabelsTest {
         "check.endpoint, http://other.example",
         "scheme, http://other.example/",
         "port, 80@other.example",
+        "check.port, 80@other.example",
         "network, absent",
         "checks, any"
     })
@@ -51,7 +59,72 @@ class ContainerLabelsTest {
                 .contains(label);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Up 2 minutes (healthy), PASSING",
+        "Up 2 minutes (unhealthy), CRITICAL",
+        "Up 3 seconds (health: starting), CRITICAL"
+    })
+    void healthCheckOfTheContainerIsOneMoreCheck(String status, Health health) {
+        JsonNode list = ManualDocker.listOf(80, Map.of("registry.service", "web"));
+        ((ObjectNode) list.get(0)).put("Status", status);
+
+        assertThat(only(list).checks()).extracting(CheckDefinition::name).containsExactly("tcp", "docker");
+        assertThat(only(list).checks().get(1))
+                .extracting("question.result.health")
+                .isEqualTo(health);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "scheme, udp, udp://127.0.0.1:53",
+        "port, 53, udp://127.0.0.1:53",
+        "port, 8125/udp, udp://127.0.0.1:8125",
+        "endpoint, udp://public.example:5353, udp://public.example:5353"
+    })
+    void udpServiceHasNoTcpCheck(String label, String value, String uri) {
+        Definition service =
+                only(ManualDocker.listOf(80, Map.of("registry.service", "web", "registry." + label, value)));
+
+        assertThat(service.spec().endpoints()).containsExactly(Endpoint.of(uri));
+        assertThat(service.checks()).isEmpty();
+    }
+
+    @Test
+    void udpServiceCanBeCheckedAtATcpPort() {
+        Map<String, String> labels =
+                Map.of("registry.service", "web", "registry.scheme", "udp", "registry.check.port", "80");
+
+        assertThat(only(ManualDocker.listOf(80, labels)).checks())
+                .extracting(CheckDefinition::question)
+                .containsExactly(new Question.Tcp(new Target("127.0.0.1", 80, false, false)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0123456789abcdef", "0123", "shop-web-1"})
+    void sharedNetworkHasTheAddressAndPortOfItsOwner(String owner) {
+        ArrayNode list = (ArrayNode) ManualDocker.listOf(80, Map.of());
+        ObjectNode sidecar = list.addObject().put("Id", "f").put("State", "running");
+        sidecar.putObject("Labels").put("registry.service", "web");
+        sidecar.putObject("HostConfig").put("NetworkMode", "container:" + owner);
+
+        assertThat(only(list).spec()).isEqualTo(InstanceSpec.of("web", "f", "http://127.0.0.1:80"));
+
+        list.remove(0);
+        assertThat(ContainerLabels.read(list, id -> 1).mistakes())
+                .singleElement()
+                .asString()
+                .contains("shares the network");
+    }
+
+    private static Definition only(JsonNode list) {
+        Definitions read = ContainerLabels.read(list, id -> 1);
+        assertThat(read.mistakes()).isEmpty();
+        assertThat(read.instances()).hasSize(1);
+        return read.instances().values().iterator().next();
+    }
+
     private static Definitions read(String label, String value) {
-        return ContainerLabels.read(ManualDocker.listOf(80, Map.of("registry.service", "web", label, value)));
+        return ContainerLabels.read(ManualDocker.listOf(80, Map.of("registry.service", "web", label, value)), id -> 1);
     }
 }

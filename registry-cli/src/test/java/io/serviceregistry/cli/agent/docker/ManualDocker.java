@@ -53,8 +53,18 @@ public final class ManualDocker implements AutoCloseable {
     /** Has these from now on, and sends an event. */
     public synchronized void run(JsonNode list) throws IOException {
         containers = list.toString();
+        send("{\"Action\":\"start\"}\n");
+    }
+
+    /** Restarts the container of {@link #listOf} so quickly that no list shows it. The event is split between two chunks. */
+    public synchronized void restart() throws IOException {
+        send("{\"Action\":\"die\",\"Actor\":");
+        send("{\"ID\":\"0123456789abcdef\"}}\n{\"Action\":\"start\"}\n");
+    }
+
+    private void send(String chunk) throws IOException {
         for (SocketChannel follower : followers) {
-            follower.write(UTF_8.encode("13\r\n{\"Action\":\"start\"}\n\r\n"));
+            follower.write(UTF_8.encode(Integer.toHexString(chunk.length()) + "\r\n" + chunk + "\r\n"));
         }
     }
 

@@ -1,0 +1,91 @@
+package io.serviceregistry.cli.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.cli.agent.definition.DefinitionException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The address and the ports of a container. With {@code --network container:NAME}, they come from the container that owns the network. */
+final class ContainerNetwork {
+    private static final String SHARED = "container:";
+    private static final int MAX_HOPS = 8;
+
+    private final JsonNode container;
+    private final JsonNode owner;
+    private final String place;
+
+    ContainerNetwork(JsonNode container, JsonNode all, String place) {
+        this.container = container;
+        this.place = place;
+        JsonNode current = container;
+        for (int hops = 0; hops < MAX_HOPS && mode(current).startsWith(SHARED); hops++) {
+            current = find(mode(current).substring(SHARED.length()), all);
+        }
+        this.owner = current;
+    }
+
+    boolean isHost() {
+        return mode(owner).equals("host");
+    }
+
+    /** Returns the address in the named network, or else the only one. */
+    String address(Optional<String> network) {
+        JsonNode networks = owner.at("/NetworkSettings/Networks");
+        List<String> addresses = network.map(name -> Stream.of(networks.path(name)))
+                .orElseGet(networks::valueStream)
+                .flatMap(each -> Stream.of("IPAddress", "GlobalIPv6Address")
+                        .map(family -> each.path(family).asText(""))
+                        .filter(address -> !address.isEmpty())
+                        .limit(1))
+                .toList();
+        return theOnly(addresses, "addresses", "network");
+    }
+
+    /** Returns the exposed ports for tcp or udp. A shared network's ports are declared on its owner, unless that is a service itself. */
+    List<String> ports(String protocol) {
+        boolean borrows =
+                container.path("Ports").isEmpty() && !owner.path("Labels").has(ContainerLabels.SERVICE);
+        return (borrows ? owner : container)
+                .path("Ports")
+                .valueStream()
+                .filter(port -> port.path("Type").asText().equals(protocol))
+                .map(port -> port.path("PrivatePort").asText())
+                .distinct() // a published port is there for IPv4 and for IPv6
+                .toList();
+    }
+
+    String onlyPort(String protocol) {
+        return theOnly(ports(protocol), protocol.toUpperCase(Locale.ROOT) + " ports", "port");
+    }
+
+    /** The engine accepts a name, an id or a prefix of an id. */
+    private JsonNode find(String reference, JsonNode all) {
+        return all.valueStream()
+                .filter(other -> other.path("Names")
+                        .valueStream()
+                        .anyMatch(name -> name.asText().equals('/' + reference)))
+                .findFirst()
+                .or(() -> all.valueStream()
+                        .filter(other -> !reference.isEmpty()
+                                && other.path("Id").asText().startsWith(reference))
+                        .findFirst())
+                .orElseThrow(() -> new DefinitionException(
+                        place, "shares the network of container " + reference + " (expected: a container that runs)"));
+    }
+
+    private String theOnly(List<String> found, String what, String label) {
+        if (found.size() != 1) {
+            throw new DefinitionException(
+                    place,
+                    "has " + found.size() + ' ' + what + " (expected: one, or a label registry." + label
+                            + " that names one)");
+        }
+        return found.get(0);
+    }
+
+    private static String mode(JsonNode container) {
+        return container.at("/HostConfig/NetworkMode").asText();
+    }
+}
