@@ -104,7 +104,7 @@ services:
 #   PUT    /v1/instances/SERVICE/ID/drain          drain; DELETE ends it
 #   PUT    /v1/instances/SERVICE/ID/checks/NAME    report a ttl check: {"status": "passing", "output": "3 waiting"}
 #
-# Changes are answered with 202, also while the registry is away. The agent forgets them when it ends: register again on 404.
+# Changes are answered with 202, also while the registry is away. They survive only a restart with --state-file: register again on 404.
 # A body may have 64 KiB (else 413), the request line 4 KiB (414), and the headers 8 KiB (431).
 # What the registry then refuses, as for want of a right, shows in GET /v1/instances and in the log.
 #

@@ -2,13 +2,16 @@ package io.serviceregistry.cli.agent;
 
 import io.serviceregistry.cli.agent.check.Checker;
 import io.serviceregistry.cli.agent.definition.Definition;
+import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.agent.definition.DefinitionReader;
 import io.serviceregistry.cli.agent.definition.Definitions;
+import io.serviceregistry.cli.agent.definition.Document;
 import io.serviceregistry.cli.time.Clock;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.RegistryClient;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -18,6 +21,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -27,6 +32,8 @@ import java.util.stream.Stream;
  * <p>Thread-safe. No method waits for the registry or for a check.
  */
 public final class Agent {
+    private static final String API_PLACE = "request";
+
     private final RegistryClient client;
     private final Checker checker;
     private final Clock clock;
@@ -35,7 +42,15 @@ public final class Agent {
     private final Map<Source, Map<InstanceKey, Definition>> defined = new EnumMap<>(Source.class);
     private final Map<Source, Set<String>> mistakes = new EnumMap<>(Source.class);
     private final Map<InstanceKey, KeptInstance> kept = new TreeMap<>();
+    /** The bodies of the API's definitions, for a successor. */
+    private final Map<InstanceKey, String> apiEntries = new HashMap<>();
+    /** The state of a previous agent, until a source defines the instance. */
+    private final Map<InstanceKey, SavedInstance> inherited = new HashMap<>();
+
+    private final Set<CompletableFuture<Void>> deregistrations = ConcurrentHashMap.newKeySet();
+    private long inheritedNanos;
     private boolean ending;
+    private boolean handedOver;
 
     /** What became of a change through the API. */
     public enum Verdict {
@@ -58,6 +73,9 @@ public final class Agent {
 
     /** Replaces all that a source has said. A mistake is logged once, for as long as it lasts. */
     public synchronized void define(Source source, Definitions definitions) {
+        if (handedOver) {
+            return;
+        }
         Set<String> known = mistakes.getOrDefault(source, Set.of());
         definitions.mistakes().stream()
                 .filter(mistake -> !known.contains(mistake))
@@ -73,8 +91,16 @@ public final class Agent {
                 .forEach(this::settle);
     }
 
-    /** For the API. The same definition again changes nothing. */
-    public synchronized Verdict register(Definition definition) {
+    /**
+     * For the API. The same definition again changes nothing.
+     *
+     * @throws DefinitionException if the JSON entry is invalid
+     */
+    public Verdict register(InstanceKey key, String entry) {
+        return register(DefinitionReader.ofEntry(Document.json(API_PLACE, entry), key), entry);
+    }
+
+    private synchronized Verdict register(Definition definition, String entry) {
         InstanceKey key = definition.key();
         if (ending) {
             return Verdict.ENDING;
@@ -86,12 +112,17 @@ public final class Agent {
             return Verdict.FULL;
         }
         definedBy(Source.API).put(key, definition);
+        apiEntries.put(key, entry);
         settle(key);
         return Verdict.ACCEPTED;
     }
 
     /** For the API. */
     public synchronized Verdict deregister(InstanceKey key) {
+        if (handedOver) {
+            return Verdict.ENDING;
+        }
+        apiEntries.remove(key);
         if (definedBy(Source.API).remove(key) == null) {
             return isDefinedElsewhere(key) ? Verdict.DEFINED_ELSEWHERE : Verdict.UNKNOWN;
         }
@@ -101,6 +132,9 @@ public final class Agent {
 
     /** Begins or ends the draining of an instance of any source. */
     public synchronized Verdict drain(InstanceKey key, boolean drained) {
+        if (handedOver) {
+            return Verdict.ENDING;
+        }
         KeptInstance instance = kept.get(key);
         if (instance == null || instance.isLeaving()) {
             return Verdict.UNKNOWN;
@@ -111,6 +145,9 @@ public final class Agent {
 
     /** Takes the result of a check that the service reports itself. */
     public synchronized Verdict report(InstanceKey key, Check report) {
+        if (handedOver) {
+            return Verdict.ENDING;
+        }
         KeptInstance instance = kept.get(key);
         return instance != null && instance.report(report, clock.monotonicNanos()) ? Verdict.ACCEPTED : Verdict.UNKNOWN;
     }
@@ -134,19 +171,72 @@ public final class Agent {
         kept.values().forEach(instance -> instance.leave(clock.monotonicNanos()));
     }
 
+    /** Continues from the state of a previous agent. Call it before any source defines instances. */
+    public synchronized void takeOver(List<SavedInstance> saved) {
+        inheritedNanos = clock.monotonicNanos();
+        for (SavedInstance instance : saved) {
+            inherited.put(instance.key(), instance);
+            try {
+                if (instance.apiEntry() != null) {
+                    register(instance.key(), instance.apiEntry());
+                }
+            } catch (DefinitionException e) {
+                log.accept(instance.key() + ": not restored: " + e.getMessage());
+            }
+        }
+    }
+
+    /** Ends without deregistering, and returns the state for a successor. Do not call {@link #tick} or close the client afterwards. */
+    public synchronized List<SavedInstance> handOver() {
+        ending = true;
+        handedOver = true;
+        List<SavedInstance> saved = new ArrayList<>();
+        kept.forEach((key, instance) -> {
+            if (instance.isLeaving()) {
+                close(instance);
+            } else {
+                saved.add(instance.save(isDefinedElsewhere(key) ? null : apiEntries.get(key), clock.monotonicNanos()));
+            }
+        });
+        kept.values().removeIf(KeptInstance::isLeaving);
+        return saved;
+    }
+
+    /** Renews all leases, which gives a successor a whole TTL; completes when that and all pending deregistrations are done. */
+    public synchronized CompletableFuture<Void> flush() {
+        List<Long> leases = kept.values().stream()
+                .flatMap(instance -> instance.leaseIds().stream())
+                .toList();
+        List<CompletableFuture<?>> calls = new ArrayList<>(deregistrations);
+        for (int from = 0; from < leases.size(); from += DefinitionReader.MAX_INSTANCES) {
+            calls.add(client.async()
+                    .renew(leases.subList(from, Math.min(leases.size(), from + DefinitionReader.MAX_INSTANCES))));
+        }
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+    }
+
     /** Does what is due; false once the last instance has left after {@link #end}. */
     public synchronized boolean tick() {
         long nowNanos = clock.monotonicNanos();
+        if (nowNanos - inheritedNanos > StateFile.MAX_AGE.toNanos()) {
+            inherited.clear();
+        }
         for (Iterator<KeptInstance> all = kept.values().iterator(); all.hasNext(); ) {
             KeptInstance instance = all.next();
             if (instance.hasDrained(drain, nowNanos) && (ending || !instance.awaitsRegistry())) {
-                instance.close();
+                close(instance);
                 all.remove();
             } else {
                 instance.tick(nowNanos);
             }
         }
         return !ending || !kept.isEmpty();
+    }
+
+    private void close(KeptInstance instance) {
+        CompletableFuture<Void> closed = instance.close();
+        deregistrations.add(closed);
+        var unused = closed.whenComplete((done, failure) -> deregistrations.remove(closed));
     }
 
     private void settle(InstanceKey key) {
@@ -163,7 +253,7 @@ public final class Agent {
                 .forEach(
                         other -> log.accept(DefinitionReader.twice(first, other).getMessage()));
         kept.computeIfAbsent(key, absent -> new KeptInstance(first, client, checker, log))
-                .define(first, clock.monotonicNanos());
+                .define(first, inherited.remove(key), clock.monotonicNanos());
     }
 
     private boolean isDefinedElsewhere(InstanceKey key) {

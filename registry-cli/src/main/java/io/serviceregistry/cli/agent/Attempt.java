@@ -58,8 +58,8 @@ final class Attempt {
     }
 
     /** Deregisters by its lease, so a successor stays. */
-    void close() {
-        var unused = registration.closeAsync();
+    CompletableFuture<Void> close() {
+        return registration.closeAsync();
     }
 
     /** But for the lack of one: a first result is news, whatever its status. */

@@ -10,8 +10,11 @@ import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +60,7 @@ final class Claim {
                 successor = null; // until then, asking again would get the same answer
             }
         } else if (!(state instanceof RegistrationState.Registering)) {
-            current.close();
+            var unused = current.close();
             current = latest;
             successor = null;
         }
@@ -81,12 +84,21 @@ final class Claim {
         return words;
     }
 
-    /** Begins to deregister; closing the client waits for that. */
-    void close() {
-        current.close();
-        if (successor != null) {
-            successor.close();
-        }
+    /** Begins to deregister; closing the client waits for that too. */
+    CompletableFuture<Void> close() {
+        return successor == null ? current.close() : CompletableFuture.allOf(current.close(), successor.close());
+    }
+
+    /** Returns the leases that the registry has confirmed. */
+    List<Long> leaseIds() {
+        return Stream.concat(Stream.of(current), Stream.ofNullable(successor))
+                .map(attempt -> attempt.registration.state())
+                .flatMap(state -> state instanceof RegistrationState.Registered registered
+                        ? Stream.of(registered.leaseId())
+                        : state instanceof RegistrationState.Unreachable unreachable
+                                ? Stream.of(unreachable.leaseId())
+                                : Stream.empty())
+                .toList();
     }
 
     private void describe(Registration registration, RegistrationState state, boolean overdue) {

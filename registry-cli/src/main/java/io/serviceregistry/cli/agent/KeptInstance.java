@@ -9,6 +9,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ReportedStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +39,25 @@ final class KeptInstance {
         this.log = log;
     }
 
-    /** Starts its checks; also calls back one that is leaving. */
-    void define(Definition next, long nowNanos) {
+    /** Starts its checks, from the state that a previous agent saved if there is one; also calls back one that is leaving. */
+    void define(Definition next, @Nullable SavedInstance saved, long nowNanos) {
         definition = next;
         wanted = next.spec();
         leaving = false;
-        checks.define(next, nowNanos);
+        drained |= saved != null && saved.drained();
+        checks.define(
+                next,
+                saved != null && saved.uris().equals(SavedInstance.urisOf(next)) ? saved.results() : List.of(),
+                nowNanos);
+    }
+
+    SavedInstance save(@Nullable String apiEntry, long nowNanos) {
+        return new SavedInstance(
+                definition.key(), apiEntry, drained, SavedInstance.urisOf(definition), checks.results(nowNanos));
+    }
+
+    List<Long> leaseIds() {
+        return claim == null ? List.of() : claim.leaseIds();
     }
 
     void drain(boolean drained) {
@@ -99,12 +113,13 @@ final class KeptInstance {
         return claim != null && claim.awaitsRegistry();
     }
 
-    void close() {
+    CompletableFuture<Void> close() {
         checks.stop();
-        if (claim != null) {
-            claim.close();
-            say("deregistering");
+        if (claim == null) {
+            return CompletableFuture.completedFuture(null);
         }
+        say("deregistering");
+        return claim.close();
     }
 
     /** The same object while nothing changes, which makes most ticks cheap. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
         name = "agent",
         description = {
             "Register services that know nothing of the registry, and check them.",
-            "Stays until it is interrupted; then drains and deregisters. SIGHUP ends it only at a terminal. Files, API and labels are described in"
+            "Stays until it is interrupted; then drains and deregisters. SIGUSR1 ends it for a restart: the instances stay registered for their TTL. SIGHUP ends it only at a terminal. Files, API and labels are described in"
                     + " agent/reference.yaml, below cluster-config or a package's config."
         })
 final class AgentCommand implements Callable<Integer> {
@@ -33,6 +33,19 @@ final class AgentCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             description = "How long an instance is DRAINING before it is deregistered; default: 5s.")
     Duration drain = Duration.ofSeconds(5);
+
+    @Option(
+            names = "--keep-leases",
+            description = "End on SIGTERM and SIGINT as on SIGUSR1, without draining or deregistering.")
+    boolean keepLeases;
+
+    @Option(
+            names = "--state-file",
+            paramLabel = "FILE",
+            description =
+                    "Carries check results, drains and the API's registrations over a restart that keeps the leases.")
+    @Nullable
+    Path stateFile;
 
     @Option(
             names = "--api-port",

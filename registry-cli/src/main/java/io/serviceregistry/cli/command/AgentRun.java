@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.serviceregistry.cli.agent.Agent;
+import io.serviceregistry.cli.agent.SavedInstance;
 import io.serviceregistry.cli.agent.Source;
+import io.serviceregistry.cli.agent.StateFile;
 import io.serviceregistry.cli.agent.api.AgentApi;
 import io.serviceregistry.cli.agent.check.Checker;
 import io.serviceregistry.cli.agent.definition.DefinitionFiles;
@@ -36,10 +38,13 @@ final class AgentRun {
     private static final Duration MAX_DRAIN = Duration.ofHours(1);
     /** Beyond draining: for the registry to confirm it, and to deregister. */
     private static final Duration END_LIMIT = Duration.ofSeconds(15);
+    /** For the last renewal before a restart. Short, because the leases run down meanwhile if it fails. */
+    private static final Duration FLUSH_LIMIT = Duration.ofSeconds(3);
 
     private final Session session;
     private final AgentCommand options;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private volatile boolean restarting;
 
     AgentRun(Session session, AgentCommand options) {
         this.session = session;
@@ -54,21 +59,31 @@ final class AgentRun {
         if (files != null && options.validate) {
             return validate(files.definitions(), files.warnings());
         }
-        HangUp.survive(() -> say("SIGHUP changes nothing: files are read again whenever they change"));
+        Signals.surviveHangUp(() -> say("SIGHUP changes nothing: files are read again whenever they change"));
+        Signals.handle("USR1", () -> restarting = true);
         // Before the first lookup. Java would keep an address for 30 s and its lack for 10, while containers come and
         // go.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
-        try (RegistryClient client = session.connectForLong();
-                Checker checker = new Checker(client, this::say)) {
+        RegistryClient client = session.connectForLong();
+        boolean handedOver = false;
+        try (Checker checker = new Checker(client, this::say)) {
             Agent agent = new Agent(client, checker, session.clock(), options.drain, this::say);
+            agent.takeOver(savedState());
             try (AgentApi api = new AgentApi(agent, client, token)) {
                 if (options.apiPort != null) {
                     say("API at http://127.0.0.1:" + api.listen(options.apiPort));
                 }
                 serve(agent, files);
+                if (restarting) {
+                    handedOver = true;
+                    handOver(agent);
+                }
             }
         } finally {
+            if (!handedOver) {
+                client.close(); // deregisters all instances
+            }
             ended.complete(true);
         }
         return ExitCode.OK.number();
@@ -88,13 +103,41 @@ final class AgentRun {
                 var unused = reader.scheduleWithFixedDelay(
                         () -> reload(files, agent), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
             }
-            while (agent.tick()) {
+            while (!restarting && agent.tick()) {
                 session.clock().pause(TICK);
             }
         } finally {
             reader.shutdown();
             docker.ifPresent(DockerContainers::close);
         }
+    }
+
+    private List<SavedInstance> savedState() {
+        try {
+            return options.stateFile == null
+                    ? List.of()
+                    : new StateFile(options.stateFile).take(session.clock().now());
+        } catch (IOException e) {
+            say("ignoring --state-file " + options.stateFile + ": " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    private void handOver(Agent agent) {
+        List<SavedInstance> state = agent.handOver();
+        try {
+            if (options.stateFile != null) {
+                new StateFile(options.stateFile).save(state, session.clock().now());
+            }
+        } catch (IOException e) {
+            say("cannot write --state-file " + options.stateFile + ": " + e);
+        }
+        boolean renewed = agent.flush()
+                .handle((done, failure) -> failure == null)
+                .completeOnTimeout(false, FLUSH_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        say("Exiting for a restart; instances that stay registered for their TTL: " + state.size()
+                + (renewed ? "" : "; the last renewal failed"));
     }
 
     private void reload(DefinitionFiles files, Agent agent) {
@@ -116,7 +159,11 @@ final class AgentRun {
 
     /** On a signal. The JVM ends when this returns. */
     private void leave(Agent agent) {
-        agent.end();
+        if (options.keepLeases) {
+            restarting = true;
+        } else if (!restarting) {
+            agent.end();
+        }
         ended.completeOnTimeout(false, options.drain.plus(END_LIMIT).toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
@@ -154,6 +201,14 @@ final class AgentRun {
                 "--config " + config + ": no such file or folder");
         require(port == null || (port >= 0 && port <= 65_535), "--api-port " + port + " (expected: 0 to 65535)");
         require(port != null || options.apiTokenFile == null, "--api-token-file needs --api-port");
+        Path stateFolder = options.stateFile == null
+                ? null
+                : options.stateFile.toAbsolutePath().getParent();
+        require(
+                options.stateFile == null
+                        || options.validate
+                        || (stateFolder != null && Files.isDirectory(stateFolder) && Files.isWritable(stateFolder)),
+                "--state-file " + options.stateFile + " (expected: a file in a writable folder)");
         require(options.drain.compareTo(MAX_DRAIN) <= 0, "--drain is too long (expected: at most 1h)");
     }
 

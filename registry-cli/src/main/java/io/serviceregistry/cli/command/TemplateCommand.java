@@ -123,7 +123,7 @@ final class TemplateCommand implements Callable<Integer> {
             notice("the command of --check does not use \"$1\", so it does not see the new file");
         }
         if (!once) {
-            HangUp.survive(() -> notice("SIGHUP changes nothing: templates are read at the start"));
+            Signals.surviveHangUp(() -> notice("SIGHUP changes nothing: templates are read at the start"));
         }
         try (RegistryClient client = session.connectForLong()) {
             Map<ViewQuery, LiveView> views = new LinkedHashMap<>();

@@ -184,7 +184,7 @@ class AgentClusterTest {
             claim.pursue(good.withZone("b"), 0);
             assertThat(instance("misedited").spec().zone()).isEqualTo("b");
         });
-        claim.close();
+        var unused = claim.close();
     }
 
     @Test
@@ -391,6 +391,38 @@ class AgentClusterTest {
 
     @Test
     @Order(OUTAGE + 4)
+    void aRestartKeepsRegistrationsResultsAndDrains() throws Exception {
+        put("reporting/1", "{'ttl': '1h', 'check': {'ttl': '1h'}}");
+        put("reporting/1/checks/ttl", "{'status': 'passing'}");
+        put("resting/1", "{'ttl': '1h'}");
+        put("resting/1/drain", "");
+        put("dropped/1", "{'ttl': '1h'}");
+        awaitStatus("reporting", UP);
+        awaitStatus("resting", DRAINING);
+        awaitStatus("dropped", UP);
+        long reporting = instance("reporting").leaseId();
+        long resting = instance("resting").leaseId();
+        assertThat(agent.call("DELETE /v1/instances/dropped/1", "")).startsWith("202");
+
+        Processes.signal("USR1", agent.process);
+        assertThat(agent.process.waitFor()).isZero();
+        assertThat(instance("reporting"))
+                .extracting(Instance::status, Instance::leaseId)
+                .containsExactly(UP, reporting);
+        agent = new AgentProcess(agent.folder, address(), "200ms");
+
+        soon().untilAsserted(() -> assertThat(instance("reporting").leaseId()).isGreaterThan(reporting));
+        soon().untilAsserted(() -> assertThat(instance("resting").leaseId()).isGreaterThan(resting));
+        assertThat(instance("reporting"))
+                .extracting(Instance::status, Instance::reason)
+                .containsExactly(UP, ChangeReason.REPLACED);
+        assertThat(instance("resting").status()).isEqualTo(DRAINING);
+        assertThat(agent.call("GET /v1/instances", "")).doesNotContain("dropped");
+        agent.awaitLog("edited/1: registered");
+    }
+
+    @Test
+    @Order(OUTAGE + 5)
     void aGracefulEndDrainsAndThenDeregisters() throws InterruptedException {
         List<EffectiveStatus> seen = new CopyOnWriteArrayList<>();
         try (ServiceView view = client.view(ViewQuery.of("edited"))) {

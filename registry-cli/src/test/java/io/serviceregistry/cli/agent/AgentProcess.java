@@ -19,7 +19,7 @@ final class AgentProcess {
     private int port;
 
     AgentProcess(Path folder, String registry, String drain) throws IOException {
-        this.folder = Files.createDirectory(folder);
+        this.folder = Files.createDirectories(folder);
         Files.writeString(folder.resolve("token"), TOKEN + "\r\n");
         ProcessBuilder java = new ProcessBuilder(
                 System.getProperty("java.home") + "/bin/java",
@@ -32,6 +32,7 @@ final class AgentProcess {
                 "--address=" + registry,
                 "--config=.",
                 "--drain=" + drain,
+                "--state-file=state",
                 "--api-port=0",
                 "--api-token-file=token",
                 "--docker-socket=docker.sock");

@@ -22,6 +22,7 @@ class AgentCommandTest {
         --config ~/absent | 2 | no such file or folder
         --validate | 2 | needs --config
         --drain 1s | 2 | name --config
+        --api-port 0 --state-file ~/absent/state | 2 | a writable folder
         --api-port 70000 | 2 | 0 to 65535
         --api-port 0 --api-token-file ~/bad.yaml | 2 | one word
         """)

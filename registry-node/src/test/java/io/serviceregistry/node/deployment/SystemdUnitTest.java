@@ -57,6 +57,13 @@ class SystemdUnitTest {
                 .allMatch(line -> line.matches("\\w+=-.*"));
     }
 
+    @Test
+    void aRestartOfTheAgentKeepsItsLeasesAndItsState() {
+        assertThat(Deployment.text("cluster-config/systemd/service-registry-agent.service"))
+                .contains("\nRestartKillSignal=SIGUSR1\n", "\nRuntimeDirectoryPreserve=restart\n")
+                .contains("\nRuntimeDirectory=service-registry-agent\n", "--state-file %t/service-registry-agent/");
+    }
+
     /** The same file for every release of Java, this one included. */
     @Test
     void javaStartsWithTheOptionsOfTheExample() throws Exception {

@@ -100,9 +100,7 @@ final class ApiRoutes {
         if (path.group(3) != null) {
             return answerTo(agent.drain(key, put), "instance " + key);
         }
-        return answerTo(
-                put ? agent.register(DefinitionReader.ofEntry(Document.json(PLACE, body), key)) : agent.deregister(key),
-                "instance " + key);
+        return answerTo(put ? agent.register(key, body) : agent.deregister(key), "instance " + key);
     }
 
     private static Answer answerTo(Agent.Verdict verdict, String subject) {

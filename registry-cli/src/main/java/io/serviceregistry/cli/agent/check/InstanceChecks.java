@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The checks of one instance and their latest results. For one thread at a time; findings arrive from the engine's. */
@@ -35,8 +36,10 @@ public final class InstanceChecks {
     /**
      * Runs these from now on. An equal check runs on; an edited one begins with its last result, unless the instance has moved. After a
      * restart of its process, all checks start again, and their initial status is reported at once.
+     *
+     * @param inherited the results of a previous agent, with which the checks of the same names start
      */
-    public void define(Definition instance, long nowNanos) {
+    public void define(Definition instance, List<Check> inherited, long nowNanos) {
         boolean moved = !endpoints.equals(instance.spec().endpoints());
         boolean restarted = incarnation != 0 && incarnation != instance.incarnation();
         Map<String, Started> next = new LinkedHashMap<>();
@@ -46,10 +49,14 @@ public final class InstanceChecks {
                 checks.remove(check.name());
                 next.put(check.name(), former);
             } else {
+                Optional<Check> saved = inherited.stream()
+                        .filter(result -> result.name().equals(check.name())
+                                && !result.output().equals(NO_RESULT))
+                        .findFirst();
                 Check first = former == null || moved
-                        ? new Check(check.name(), check.initial(), NO_RESULT)
+                        ? saved.orElse(new Check(check.name(), check.initial(), NO_RESULT))
                         : former.result(nowNanos);
-                next.put(check.name(), new Started(check, first, restarted, nowNanos));
+                next.put(check.name(), new Started(check, first, restarted || saved.isPresent(), nowNanos));
             }
         }
         incarnation = instance.incarnation();
