@@ -36,7 +36,6 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,11 +72,8 @@ public final class DockerContainers implements AutoCloseable {
     private final Consumer<Definitions> listener;
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("agent-docker", true), NioIoHandler.newFactory());
+    private final Incarnations incarnations = new Incarnations();
     private Map<InstanceKey, Definition> known = Map.of();
-    /** By the id of each container that has been running since the last list. */
-    private Map<String, Long> incarnations = new HashMap<>();
-
-    private long lastIncarnation;
     private @Nullable Channel events;
     private @Nullable Channel listing;
     private int listsDue;
@@ -163,7 +159,7 @@ public final class DockerContainers implements AutoCloseable {
             try {
                 JsonNode event = JSON.readTree(json);
                 if (event.path("Action").asText().equals("die")) {
-                    incarnations.remove(event.at("/Actor/ID").asText());
+                    incarnations.died(event.at("/Actor/ID").asText());
                 }
             } catch (IOException ignored) {
                 // The list follows in any case.
@@ -185,11 +181,8 @@ public final class DockerContainers implements AutoCloseable {
             if (!containers.isArray()) {
                 throw new IOException("answers " + answer.status() + " without a list of containers");
             }
-            Map<String, Long> running = new HashMap<>();
-            Definitions definitions = ContainerLabels.read(
-                    containers,
-                    id -> running.computeIfAbsent(id, absent -> incarnations.getOrDefault(id, ++lastIncarnation)));
-            incarnations = running;
+            incarnations.update(containers);
+            Definitions definitions = ContainerLabels.read(containers, incarnations::of);
             known = definitions.instances();
             listener.accept(definitions);
             var unused = context.close();
