@@ -5,11 +5,12 @@ import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.connection.Rooms;
+import io.serviceregistry.node.dns.DnsServer;
 import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.door.PortInUseException;
-import io.serviceregistry.node.http.HttpServer;
+import io.serviceregistry.node.http.NotReadyRoutes;
 import io.serviceregistry.node.http.ProbeRoutes;
 import io.serviceregistry.node.membership.Founding;
 import io.serviceregistry.node.membership.Membership;
@@ -18,27 +19,29 @@ import io.serviceregistry.node.membership.Standing;
 import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.PeerServer;
+import io.serviceregistry.node.rpc.NotReadyGrpcServer;
 import io.serviceregistry.node.service.NodeStatus;
+import io.serviceregistry.node.service.NotServingException;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.node.tls.Tls;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
  * Where a node with an empty data directory waits until it is clear whether it founds the cluster, or is invited to it: see
- * {@link Founding}. It answers other nodes that ask who it is, and probes; nothing of Raft runs. Used by one thread, which
- * it holds.
+ * {@link Founding}. It answers other nodes that ask who it is, and probes. Clients of every protocol are told that the node is not
+ * ready; nothing of Raft runs. Used by one thread, which it holds.
  */
 final class Lobby {
     private static final Logger LOG = LoggerFactory.getLogger(Lobby.class);
@@ -68,19 +71,7 @@ final class Lobby {
         if (decided(List.of())) {
             return; // alone
         }
-        BindableService introductions = new MembershipGrpcService(
-                config.cluster().id(), membership, List::of, told -> List.of(), supportedLevel);
-        Rooms rooms = Rooms.of(config, clock);
-        List<Door> doors = Stream.concat(
-                        Stream.of(new PeerServer(
-                                config.node().id(), Listener.forPeers(config, tls, rooms), List.of(introductions))),
-                        Listener.forHttp(config, tls, rooms).stream()
-                                .map(listener -> new HttpServer(
-                                        listener,
-                                        List.of(new ProbeRoutes(this::status)),
-                                        config.limits(),
-                                        CallObserver.NONE)))
-                .toList();
+        List<Door> doors = doors();
         try (MembershipGrpcClient others = others()) {
             for (Door door : doors) {
                 door.start();
@@ -98,6 +89,29 @@ final class Lobby {
                 "Node {} has {} the cluster",
                 config.node().id(),
                 membership.phase() == Phase.JOINED ? "joined" : "founded");
+    }
+
+    /** Returns a server for every port of the node except that of Raft. */
+    private List<Door> doors() {
+        Rooms rooms = Rooms.of(config, clock);
+        HttpPorts http = new HttpPorts(config, tls, rooms);
+        http.add(() -> List.of(new ProbeRoutes(this::status)));
+        http.add(config.consul().door(), () -> server -> {});
+        http.add(config.eureka().door(), () -> server -> {});
+        List<Door> doors =
+                new ArrayList<>(http.servers(List.of(new NotReadyRoutes(this::notReady)), CallObserver.NONE));
+        doors.add(new NotReadyGrpcServer(Listener.forClients(config, tls, rooms), this::notReady));
+        if (config.dns().door().enabled()) {
+            doors.add(new DnsServer(Listener.forDoor(config, config.dns().door(), tls, rooms), config.dns()));
+        }
+        BindableService introductions = new MembershipGrpcService(
+                config.cluster().id(), membership, List::of, told -> List.of(), supportedLevel);
+        doors.add(new PeerServer(config.node().id(), Listener.forPeers(config, tls, rooms), List.of(introductions)));
+        return doors;
+    }
+
+    private NotServingException notReady() {
+        return new NotServingException(NotServingException.Reason.NOT_READY, reason);
     }
 
     private boolean decided(List<Standing> answers) throws IOException {

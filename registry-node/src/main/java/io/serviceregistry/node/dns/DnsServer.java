@@ -35,7 +35,7 @@ public final class DnsServer implements Door {
     private static final int RECEIVE_BYTES = 4 << 20;
 
     private final Listener listener;
-    private final Function<EventLoopGroup, Responder> responderOn;
+    private final Function<EventLoopGroup, MessageHandler> responderOn;
     private @Nullable EventLoopGroup thread;
 
     /**
@@ -67,12 +67,18 @@ public final class DnsServer implements Door {
                 clock);
     }
 
+    /** Creates the server of a node that waits for its cluster. It responds with SERVFAIL. */
+    public DnsServer(Listener listener, DnsConfig config) {
+        this.listener = listener;
+        this.responderOn = own -> new NotReadyHandler(config);
+    }
+
     @Override
     @SuppressWarnings("deprecation") // a node that is embedded in Spring Boot 3 runs on its Netty 4.1
     public void start() throws PortInUseException, IOException {
         EventLoopGroup own = new NioEventLoopGroup(1, new DefaultThreadFactory("dns", true));
         thread = own;
-        Responder responder = responderOn.apply(own);
+        MessageHandler responder = responderOn.apply(own);
         Bootstrap udp = new Bootstrap()
                 .group(own)
                 .channel(NioDatagramChannel.class)

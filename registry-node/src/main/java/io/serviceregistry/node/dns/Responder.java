@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Turns a message into its answer, and counts it. Confined to the door's thread, where its futures complete as well. */
-final class Responder {
+final class Responder implements MessageHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
     private static final String INTERNAL = "INTERNAL";
 
@@ -42,8 +42,8 @@ final class Responder {
         this.clock = clock;
     }
 
-    /** Empty for a message that gets no answer. */
-    Optional<CompletableFuture<byte[]>> answer(byte[] message, InetAddress sender, boolean datagram) {
+    @Override
+    public Optional<CompletableFuture<byte[]>> answer(byte[] message, InetAddress sender, boolean datagram) {
         Optional<Question> question = Question.read(message);
         if (question.isEmpty()) {
             dropped();
@@ -51,8 +51,8 @@ final class Responder {
         return question.map(asked -> new Exchange(asked, sender, datagram).answer());
     }
 
-    /** Counts a message that gets no answer. */
-    void dropped() {
+    @Override
+    public void dropped() {
         operation(RecordType.OTHER).closed("DROPPED");
     }
 

@@ -33,19 +33,19 @@ final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
     private final SocketChannel connection;
     private final InetAddress sender;
     private final Seat seat;
-    private final Responder responder;
+    private final MessageHandler responder;
     private final Queue<byte[]> questions = new ArrayDeque<>();
     private int underWay;
     private boolean turnIsPlanned;
 
-    private TcpQuestions(SocketChannel connection, Responder responder) {
+    private TcpQuestions(SocketChannel connection, MessageHandler responder) {
         this.connection = connection;
         this.sender = connection.remoteAddress().getAddress();
         this.seat = Entrance.seatOf(connection);
         this.responder = responder;
     }
 
-    static void serve(SocketChannel connection, Responder responder) {
+    static void serve(SocketChannel connection, MessageHandler responder) {
         TcpQuestions questions = new TcpQuestions(connection, responder);
         connection
                 .config()

@@ -15,10 +15,10 @@ import org.slf4j.LoggerFactory;
 final class UdpQuestions extends SimpleChannelInboundHandler<DatagramPacket> {
     private static final Logger LOG = LoggerFactory.getLogger(UdpQuestions.class);
 
-    private final Responder responder;
+    private final MessageHandler responder;
     private boolean hasWarned;
 
-    UdpQuestions(Responder responder) {
+    UdpQuestions(MessageHandler responder) {
         this.responder = responder;
     }
 
