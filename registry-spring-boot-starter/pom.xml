@@ -20,6 +20,8 @@
     <gson.version>2.13.2</gson.version>
     <logback.version>1.5.34</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
+    <!-- For tests only. The starter has no compile dependency on the Config client. -->
+    <spring-cloud-config.version>4.3.1</spring-cloud-config.version>
     <!-- For Javadoc, which fails where no class is public. -->
     <show>package</show>
   </properties>
@@ -164,6 +166,12 @@
         <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-starter-webflux</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-config-client</artifactId>
+          <version>${spring-cloud-config.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -4,14 +4,13 @@ import io.serviceregistry.client.RegistryClient;
 import java.time.Duration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.cloud.client.CommonsClientAutoConfiguration;
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
-import org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
-import org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -19,36 +18,39 @@ import org.springframework.context.annotation.Configuration;
 /** What Spring Cloud's load balancer, Gateway and Feign find others by. */
 @AutoConfiguration(
         after = ServiceRegistryAutoConfiguration.class,
-        before = {
-            CommonsClientAutoConfiguration.class,
-            ReactiveCommonsClientAutoConfiguration.class,
-            LoadBalancerCacheAutoConfiguration.class
+        beforeName = {
+            "org.springframework.cloud.client.CommonsClientAutoConfiguration",
+            "org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration",
+            "org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration"
         })
+@ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnBean(RegistryClient.class)
 @ConditionalOnProperty(name = "serviceregistry.discovery.enabled", matchIfMissing = true)
 @ConditionalOnDiscoveryEnabled
 class DiscoveryAutoConfiguration {
 
-    /** Each time costs one listing of the services, which a node answers by itself. */
-    private static final Duration ROUTES_PERIOD = Duration.ofSeconds(10);
+    private static final Duration FIRST_LOOKUP_TIMEOUT = Duration.ofSeconds(3);
 
     @Bean
     FollowedServices followedServices(RegistryClient client, ServiceRegistryProperties properties) {
-        return new FollowedServices(
-                client, properties.namespace(), properties.discovery().cacheDirectory());
+        return new FollowedServices(client, properties, FIRST_LOOKUP_TIMEOUT);
     }
 
     @Bean
-    @ConditionalOnProperty("spring.cloud.gateway.server.webflux.discovery.locator.enabled")
-    RouteRefresh registryRouteRefresh(ApplicationEventPublisher events) {
-        return new RouteRefresh(events, ROUTES_PERIOD);
+    Heartbeats registryHeartbeats(ApplicationEventPublisher events, ServiceRegistryProperties properties) {
+        return new Heartbeats(events, properties.discovery().heartbeatInterval());
     }
 
-    /** Not in the way of the application's own cache manager. */
-    @Bean(autowireCandidate = false)
-    @ConditionalOnProperty(name = SpringCloudDefaults.CACHE, havingValue = "false")
-    LoadBalancerCacheManager nothingToCache() {
-        return new NothingToCache();
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LoadBalancerCacheManager.class)
+    static class LoadBalancer {
+
+        /** Not in the way of the application's own cache manager. */
+        @Bean(autowireCandidate = false)
+        @ConditionalOnProperty(name = SpringCloudDefaults.CACHE, havingValue = "false")
+        LoadBalancerCacheManager nothingToCache() {
+            return new NothingToCache();
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -11,6 +11,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.balance.PanicRule;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.springframework.cloud.client.ServiceInstance;
 /**
  * The services that the application calls, each followed by a live view from the first call on.
  *
- * <p>The first answer waits until the view is up to date, for three seconds at most; all others come from memory. While the registry
+ * <p>The first answer waits until the view is up to date, up to a timeout; all others come from memory. While the registry
  * is away they go on with what is known. When nothing is known, they fail and say so: an empty list would mean that there is nobody.
  *
  * <p>Thread-safe. Nothing blocks but {@link #names}.
@@ -33,21 +34,25 @@ final class FollowedServices {
     /** An application calls a few dozen; more are names that somebody makes up, as in the path of a gateway. */
     private static final int MAX_FOLLOWED = 500;
 
-    private static final int FIRST_ANSWER_SECONDS = 3;
-
     private final RegistryClient client;
     private final String namespace;
     private final @Nullable Path cacheDirectory;
+    private final Duration firstLookupTimeout;
     private final Map<String, Followed> byName = new LinkedHashMap<>(16, 0.75f, true); // guarded by itself
     private volatile List<String> names = List.of();
 
     /** A view, and when it may be asked. */
     private record Followed(ServiceView view, CompletableFuture<?> begun) {}
 
-    FollowedServices(RegistryClient client, String namespace, @Nullable Path cacheDirectory) {
+    FollowedServices(RegistryClient client, ServiceRegistryProperties properties, Duration firstLookupTimeout) {
         this.client = client;
-        this.namespace = namespace;
-        this.cacheDirectory = cacheDirectory;
+        this.namespace = properties.namespace();
+        this.cacheDirectory = properties.discovery().cacheDirectory();
+        this.firstLookupTimeout = firstLookupTimeout;
+    }
+
+    String namespace() {
+        return namespace;
     }
 
     /** The healthy instances of a service. */
@@ -85,7 +90,7 @@ final class FollowedServices {
         ServiceView view = client.view(new ViewQuery(namespace, service, "", cacheDirectory, List.of()));
         CompletableFuture<?> begun = view.synced()
                 .handle((snapshot, failure) -> view) // a failure is told by each answer
-                .completeOnTimeout(view, FIRST_ANSWER_SECONDS, TimeUnit.SECONDS);
+                .completeOnTimeout(view, firstLookupTimeout.toMillis(), TimeUnit.MILLISECONDS);
         return new Followed(view, begun);
     }
 

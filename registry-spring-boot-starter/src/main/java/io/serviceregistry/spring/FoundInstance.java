@@ -35,7 +35,27 @@ record FoundInstance(String serviceId, String instanceId, EndpointUri address, M
         if (!instance.spec().zone().isEmpty()) {
             metadata.putIfAbsent("zone", instance.spec().zone());
         }
+        for (Endpoint endpoint : instance.spec().endpoints()) {
+            EndpointUri.read(endpoint.uri()).ifPresent(address -> describe(endpoint, address, metadata));
+        }
         return metadata;
+    }
+
+    /** Adds the keys by which Spring Boot Admin finds the actuator, and net.devh's gRPC client finds the gRPC port. */
+    private static void describe(Endpoint endpoint, EndpointUri address, Map<String, String> metadata) {
+        if (endpoint.name().equals("grpc")) {
+            metadata.putIfAbsent("gRPC_port", String.valueOf(address.port()));
+        } else if (endpoint.name().equals("management")) {
+            metadata.putIfAbsent("management.scheme", address.scheme());
+            metadata.putIfAbsent("management.address", SelfDescription.bracketed(address.host()));
+            metadata.putIfAbsent("management.port", String.valueOf(address.port()));
+            String path = endpoint.uri().replaceFirst("^[^/]*//[^/?#]*([^?#]*).*", "$1");
+            metadata.putIfAbsent("management.context-path", path.isEmpty() ? "/" : path);
+        }
+    }
+
+    static boolean isSecure(String scheme) {
+        return scheme.equals("https") || scheme.equals("grpcs");
     }
 
     @Override
@@ -51,7 +71,7 @@ record FoundInstance(String serviceId, String instanceId, EndpointUri address, M
     /** With brackets if it is an IPv6 address: Spring makes addresses of it as it is. */
     @Override
     public String getHost() {
-        return address.host().indexOf(':') < 0 ? address.host() : '[' + address.host() + ']';
+        return SelfDescription.bracketed(address.host());
     }
 
     @Override
@@ -61,7 +81,7 @@ record FoundInstance(String serviceId, String instanceId, EndpointUri address, M
 
     @Override
     public boolean isSecure() {
-        return address.scheme().equals("https");
+        return isSecure(address.scheme());
     }
 
     @Override

@@ -1,29 +1,79 @@
 package io.serviceregistry.spring;
 
 import io.serviceregistry.client.RegistryClient;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.actuate.health.CompositeHealth;
 import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthComponent;
+import org.springframework.boot.actuate.health.HealthEndpoint;
+import org.springframework.boot.actuate.health.HealthEndpointGroup;
+import org.springframework.boot.actuate.health.HealthEndpointGroups;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
-/** The health indicator for the actuator of Spring Boot 3. */
-@AutoConfiguration(after = ServiceRegistryAutoConfiguration.class)
+/** The health indicator and the health checks for the actuator of Spring Boot 3. */
+@AutoConfiguration(
+        after = {ServiceRegistryAutoConfiguration.class, RegistrationAutoConfiguration.class},
+        afterName = "org.springframework.boot.actuate.autoconfigure.health.HealthEndpointAutoConfiguration")
 @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
 @ConditionalOnBean(RegistryClient.class)
-@ConditionalOnEnabledHealthIndicator("serviceregistry")
 class HealthOfBoot3 {
 
     @Bean
-    HealthIndicator serviceregistryHealthIndicator(
-            RegistryClient client, ObjectProvider<ApplicationRegistration> registration) {
-        RegistryHealth health = new RegistryHealth(client, registration);
+    @ConditionalOnEnabledHealthIndicator("serviceregistry")
+    HealthIndicator serviceregistryHealthIndicator(RegistryClient client, ObjectProvider<Registrations> registrations) {
+        RegistryHealth health = new RegistryHealth(client, registrations);
         return () -> {
             RegistryHealth.Answer answer = health.answer();
             return Health.status(answer.status()).withDetails(answer.details()).build();
         };
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.endpoint.annotation.Endpoint")
+    @ConditionalOnBean({Registrations.class, HealthEndpoint.class})
+    @ConditionalOnProperty(name = "serviceregistry.registration.health-check", matchIfMissing = true)
+    static class Checks {
+
+        @Bean
+        HealthChecks registryHealthChecks(
+                HealthEndpoint endpoint,
+                HealthEndpointGroups groups,
+                Registrations registrations,
+                ServiceRegistryProperties properties) {
+            String name = properties.registration().healthGroup();
+            HealthEndpointGroup group =
+                    name == null ? groups.getPrimary() : ActuatorHealth.requireGroup(groups.get(name), name);
+            return HealthChecks.of(
+                    () -> report(name == null ? endpoint.health() : endpoint.healthForPath(name), group),
+                    registrations,
+                    properties.registration());
+        }
+
+        private static ActuatorHealth.Report report(@Nullable HealthComponent health, HealthEndpointGroup group) {
+            Map<String, String> components = new TreeMap<>();
+            if (health == null) {
+                return new ActuatorHealth.Report("UNKNOWN", 0, components); // a group without indicators
+            }
+            if (health instanceof CompositeHealth composite && composite.getComponents() != null) {
+                composite
+                        .getComponents()
+                        .forEach((name, each) ->
+                                components.put(name, each.getStatus().getCode()));
+            }
+            return new ActuatorHealth.Report(
+                    health.getStatus().getCode(),
+                    group.getHttpCodeStatusMapper().getStatusCode(health.getStatus()),
+                    components);
+        }
     }
 }

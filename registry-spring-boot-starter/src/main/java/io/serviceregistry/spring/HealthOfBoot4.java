@@ -1,29 +1,79 @@
 package io.serviceregistry.spring;
 
 import io.serviceregistry.client.RegistryClient;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.health.actuate.endpoint.CompositeHealthDescriptor;
+import org.springframework.boot.health.actuate.endpoint.HealthDescriptor;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroup;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
-/** The health indicator for the actuator of Spring Boot 4. */
-@AutoConfiguration(after = ServiceRegistryAutoConfiguration.class)
+/** The health indicator and the health checks for the actuator of Spring Boot 4. */
+@AutoConfiguration(
+        after = {ServiceRegistryAutoConfiguration.class, RegistrationAutoConfiguration.class},
+        afterName = "org.springframework.boot.health.autoconfigure.actuate.endpoint.HealthEndpointAutoConfiguration")
 @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
 @ConditionalOnBean(RegistryClient.class)
-@ConditionalOnEnabledHealthIndicator("serviceregistry")
 class HealthOfBoot4 {
 
     @Bean
-    HealthIndicator serviceregistryHealthIndicator(
-            RegistryClient client, ObjectProvider<ApplicationRegistration> registration) {
-        RegistryHealth health = new RegistryHealth(client, registration);
+    @ConditionalOnEnabledHealthIndicator("serviceregistry")
+    HealthIndicator serviceregistryHealthIndicator(RegistryClient client, ObjectProvider<Registrations> registrations) {
+        RegistryHealth health = new RegistryHealth(client, registrations);
         return () -> {
             RegistryHealth.Answer answer = health.answer();
             return Health.status(answer.status()).withDetails(answer.details()).build();
         };
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.endpoint.annotation.Endpoint")
+    @ConditionalOnBean({Registrations.class, HealthEndpoint.class})
+    @ConditionalOnProperty(name = "serviceregistry.registration.health-check", matchIfMissing = true)
+    static class Checks {
+
+        @Bean
+        HealthChecks registryHealthChecks(
+                HealthEndpoint endpoint,
+                HealthEndpointGroups groups,
+                Registrations registrations,
+                ServiceRegistryProperties properties) {
+            String name = properties.registration().healthGroup();
+            HealthEndpointGroup group =
+                    name == null ? groups.getPrimary() : ActuatorHealth.requireGroup(groups.get(name), name);
+            return HealthChecks.of(
+                    () -> report(name == null ? endpoint.health() : endpoint.healthForPath(name), group),
+                    registrations,
+                    properties.registration());
+        }
+
+        private static ActuatorHealth.Report report(@Nullable HealthDescriptor health, HealthEndpointGroup group) {
+            Map<String, String> components = new TreeMap<>();
+            if (health == null) {
+                return new ActuatorHealth.Report("UNKNOWN", 0, components); // a group without indicators
+            }
+            if (health instanceof CompositeHealthDescriptor composite && composite.getComponents() != null) {
+                composite
+                        .getComponents()
+                        .forEach((name, each) ->
+                                components.put(name, each.getStatus().getCode()));
+            }
+            return new ActuatorHealth.Report(
+                    health.getStatus().getCode(),
+                    group.getHttpCodeStatusMapper().getStatusCode(health.getStatus()),
+                    components);
+        }
     }
 }

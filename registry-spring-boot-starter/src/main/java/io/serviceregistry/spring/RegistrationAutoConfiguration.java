@@ -2,34 +2,111 @@ package io.serviceregistry.spring;
 
 import io.serviceregistry.client.RegistryClient;
 import java.time.Duration;
+import java.util.Optional;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.cloud.commons.util.InetUtils;
-import org.springframework.cloud.commons.util.UtilAutoConfiguration;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 
-/** Registers the application; also obeys the property by which Spring Cloud turns this off for any registry. */
-@AutoConfiguration(after = {ServiceRegistryAutoConfiguration.class, UtilAutoConfiguration.class})
+/** Registers the application. Obeys Spring Cloud's switches too, but works without Spring Cloud and without Actuator. */
+@AutoConfiguration(
+        after = ServiceRegistryAutoConfiguration.class,
+        beforeName = "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration")
 @ConditionalOnBean(RegistryClient.class)
 @ConditionalOnProperty(
-        name = {"serviceregistry.registration.enabled", "spring.cloud.service-registry.auto-registration.enabled"},
+        name = {"serviceregistry.registration.enabled", "spring.cloud.service-registry.enabled"},
         matchIfMissing = true)
 class RegistrationAutoConfiguration {
 
-    private static final Duration TO_BE_KNOWN = Duration.ofSeconds(5); // no longer: the registry may be away
+    private static final String AUTOMATIC = "spring.cloud.service-registry.auto-registration.enabled";
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5); // short, as the registry may be unreachable
 
     @Bean
-    ApplicationRegistration applicationRegistration(
-            RegistryClient client,
+    Registrations registryRegistrations(RegistryClient client, ServiceRegistryProperties properties) {
+        return new Registrations(client, properties.registration().drain(), STATUS_TIMEOUT);
+    }
+
+    @Bean
+    ApplicationServers registryApplicationServers(ConfigurableApplicationContext context) {
+        return new ApplicationServers(context);
+    }
+
+    @Bean
+    SelfDescription registrySelfDescription(
             ServiceRegistryProperties properties,
-            InetUtils inet,
-            ApplicationAvailability availability,
+            ApplicationServers servers,
+            ObjectProvider<MachineAddress> machine,
             ConfigurableApplicationContext context) {
-        SelfDescription description = new SelfDescription(properties, context.getEnvironment(), inet);
+        return new SelfDescription(
+                properties,
+                context.getEnvironment(),
+                servers,
+                machine.getIfAvailable(() -> MachineAddress::ofFirstInterface));
+    }
+
+    @Bean
+    ApplicationStatus registryApplicationStatus(
+            Registrations registrations, ObjectProvider<HealthChecks> health, ConfigurableApplicationContext context) {
+        return new ApplicationStatus(registrations, () -> health.ifAvailable(HealthChecks::start), context);
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = AUTOMATIC, matchIfMissing = true)
+    ApplicationRegistration applicationRegistration(
+            Registrations registrations,
+            SelfDescription description,
+            ObjectProvider<RegistrationHooks> hooks,
+            ServiceRegistryProperties properties,
+            ConfigurableApplicationContext context) {
         return new ApplicationRegistration(
-                client, description, properties.registration(), availability, context, TO_BE_KNOWN);
+                registrations,
+                description,
+                hooks.getIfAvailable(() -> RegistrationHooks.NONE),
+                properties.registration().requiredWithin(),
+                context);
+    }
+
+    /** The public beans are fallbacks, so that an application can use the Consul or Eureka starter too while it migrates. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(Registration.class)
+    static class SpringCloud {
+
+        @Bean
+        MachineAddress registryMachineAddress(ObjectProvider<InetUtils> inet) {
+            return () -> Optional.ofNullable(inet.getIfAvailable()).map(InetUtils::findFirstNonLoopbackAddress);
+        }
+
+        @Bean
+        @Fallback
+        CloudRegistration registryRegistration(SelfDescription description) {
+            return new CloudRegistration(description);
+        }
+
+        @Bean
+        @Fallback
+        CloudServiceRegistry registryServiceRegistry(
+                Registrations registrations, RegistryClient client, ServiceRegistryProperties properties) {
+            return new CloudServiceRegistry(registrations, client, properties);
+        }
+
+        @Bean
+        @Fallback
+        @ConditionalOnProperty(name = AUTOMATIC, matchIfMissing = true)
+        CloudRegistrationHooks registryAutoServiceRegistration(
+                CloudRegistration registration,
+                ObjectProvider<RegistrationLifecycle<Registration>> lifecycles,
+                ApplicationEventPublisher events) {
+            return new CloudRegistrationHooks(
+                    registration, lifecycles.orderedStream().toList(), events);
+        }
     }
 }

@@ -3,62 +3,137 @@ package io.serviceregistry.spring;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.grpc.EndpointUri;
+import io.serviceregistry.spring.ApplicationServers.Listener;
 import io.serviceregistry.spring.ServiceRegistryProperties.Self;
 import java.net.InetAddress;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.web.server.Ssl;
-import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.core.env.Environment;
 
-/** What the application says of itself: as its properties have it, and else as its web server does. */
-record SelfDescription(ServiceRegistryProperties properties, Environment environment, InetUtils inet) {
+/** Describes the application's own instance. The properties take precedence over what its servers report. */
+final class SelfDescription {
+    private static final int DEFAULT_SERVER_PORT = 8080;
 
-    /** With the web server at this port. */
-    InstanceSpec at(int serverPort) {
-        Self self = properties.instance();
-        String host = host("server.address");
-        String address = host + ':' + Objects.requireNonNullElse(self.port(), serverPort);
-        String scheme = Objects.requireNonNullElseGet(self.scheme(), () -> scheme("server.ssl"));
-        String id = Objects.requireNonNullElse(self.id(), address);
-        InstanceSpec spec = InstanceSpec.of(new InstanceKey(properties.namespace(), service(), id))
-                .withEndpoint(scheme, scheme + "://" + address)
-                .withZone(self.zone())
-                .withWeight(self.weight())
-                .withTags(self.tags())
-                .withMetadata(self.metadata())
-                .withLease(LeasePolicy.ofTtl(self.ttl()));
-        return Optional.ofNullable(self.managementUrl())
-                .or(() -> managementUrl(scheme + "://" + address, serverPort))
-                .map(url -> spec.withEndpoint("management", url))
-                .orElse(spec);
+    private final String namespace;
+    private final Self self;
+    private final Environment environment;
+    private final ApplicationServers servers;
+    private final MachineAddress machine;
+    private final Map<String, String> metadata;
+
+    SelfDescription(
+            ServiceRegistryProperties properties,
+            Environment environment,
+            ApplicationServers servers,
+            MachineAddress machine) {
+        this.namespace = properties.namespace();
+        this.self = properties.instance();
+        this.environment = environment;
+        this.servers = servers;
+        this.machine = machine;
+        this.metadata = Collections.synchronizedMap(new LinkedHashMap<>(self.metadata()));
+        String configPath = environment.getProperty("spring.cloud.config.server.prefix", "");
+        if (!configPath.isBlank()) {
+            metadata.putIfAbsent("configPath", configPath); // Config clients append it to the address
+        }
     }
 
-    private String service() {
-        String name = environment.getProperty("spring.application.name", "");
-        if (name.isBlank()) {
+    ApplicationServers servers() {
+        return servers;
+    }
+
+    /** The application may change this map until it is registered. */
+    Map<String, String> metadata() {
+        return metadata;
+    }
+
+    boolean hasPort() {
+        return self.port() != null || findPrimary().isPresent();
+    }
+
+    /** Before a server has started, the port is the configured one. */
+    EndpointUri address() {
+        Listener primary = findPrimary()
+                .orElseGet(() -> new Listener(
+                        environment.getProperty("server.port", Integer.class, DEFAULT_SERVER_PORT), null, null));
+        String scheme = Objects.requireNonNullElseGet(
+                self.scheme(), () -> Objects.requireNonNullElseGet(primary.scheme(), () -> scheme("server.ssl")));
+        return new EndpointUri(
+                scheme,
+                host(primary.address(), "server.address"),
+                Objects.requireNonNullElse(self.port(), primary.port()));
+    }
+
+    String service() {
+        return environment.getProperty("spring.application.name", "").strip();
+    }
+
+    String instanceId() {
+        return Objects.requireNonNullElseGet(self.id(), () -> authority(address()));
+    }
+
+    /** Returns the instance to register, or throws with the name of a property that prevents the registration. */
+    InstanceSpec spec() {
+        if (service().isEmpty()) {
             throw new InvalidConfigurationPropertyValueException(
                     "spring.application.name",
-                    name,
+                    "",
                     "others find the application by this name in the registry; to leave it unregistered, set"
                             + " serviceregistry.registration.enabled=false");
         }
-        return name;
+        InstanceProperties.check(self);
+        EndpointUri address = address();
+        String url = address.scheme() + "://" + authority(address);
+        InstanceSpec spec = InstanceSpec.of(new InstanceKey(namespace, service(), instanceId()))
+                // The client's gRPC name resolver looks for the endpoint "grpc", with or without TLS.
+                .withEndpoint(address.scheme().equals("grpcs") ? "grpc" : address.scheme(), url)
+                .withZone(self.zone())
+                .withWeight(self.weight())
+                .withTags(self.tags())
+                .withMetadata(metadata)
+                .withLease(LeasePolicy.ofTtl(self.ttl()));
+        Optional<Listener> grpc = servers.findGrpc();
+        if (grpc.isPresent()
+                && servers.findWeb().isPresent()
+                && !address.scheme().startsWith("grpc")) {
+            spec = spec.withEndpoint(
+                    "grpc",
+                    "grpc://" + host(grpc.get().address()) + ':' + grpc.get().port());
+        }
+        String management = self.managementUrl() != null
+                ? self.managementUrl()
+                : findManagementUrl(url).orElse(null);
+        return management == null ? spec : spec.withEndpoint("management", management);
     }
 
-    /** Unless the application names its host: the first of these properties that binds a server to one address. */
-    private String host(String... addressProperties) {
+    private Optional<Listener> findPrimary() {
+        // An application may have a web server for its actuator only, and be called by gRPC.
+        boolean prefersGrpc = self.scheme() != null && self.scheme().startsWith("grpc");
+        return prefersGrpc
+                ? servers.findGrpc().or(servers::findWeb)
+                : servers.findWeb().or(servers::findGrpc);
+    }
+
+    /** Returns the configured host, or else the first address that a server is bound to, or else the machine's address. */
+    private String host(@Nullable InetAddress listening, String... addressProperties) {
+        Stream<InetAddress> bound = listening != null
+                ? Stream.of(listening)
+                : Stream.of(addressProperties).map(each -> environment.getProperty(each, InetAddress.class));
         return bracketed(Objects.requireNonNullElseGet(
-                properties.instance().host(),
-                () -> Stream.of(addressProperties)
-                        .map(each -> environment.getProperty(each, InetAddress.class))
-                        .filter(bound -> bound != null && !bound.isAnyLocalAddress())
+                self.host(),
+                () -> bound.filter(each -> each != null && !each.isAnyLocalAddress())
                         .findFirst()
-                        .or(() -> Optional.ofNullable(inet.findFirstNonLoopbackAddress()))
+                        .or(machine::find)
                         .orElseGet(InetAddress::getLoopbackAddress)
                         .getHostAddress()));
     }
@@ -74,20 +149,29 @@ record SelfDescription(ServiceRegistryProperties properties, Environment environ
         return "http";
     }
 
-    /** The actuator, if there is one: Spring Boot then says at which port, be it the web server's or one of its own. */
-    private Optional<String> managementUrl(String serverUrl, int serverPort) {
+    /** The actuator shares the web server's port or has its own. In a servlet container, Spring Boot reports neither. */
+    private Optional<String> findManagementUrl(String primaryUrl) {
         Integer port = environment.getProperty("local.management.port", Integer.class);
-        if (port == null) {
+        Optional<String> warPath = servers.findWarPath();
+        boolean shared = port == null
+                ? warPath.isPresent() && servers.hasWebActuator()
+                : port.equals(environment.getProperty("local.server.port", Integer.class));
+        String root;
+        if (shared) {
+            String webUrl = primaryUrl.startsWith("grpc") && port != null
+                    ? scheme("server.ssl") + "://" + host(null, "server.address") + ':' + port
+                    : primaryUrl;
+            root = webUrl
+                    + warPath.orElseGet(() -> path("server.servlet.context-path", ""))
+                    + path("spring.mvc.servlet.path", "")
+                    + path("spring.webflux.base-path", "");
+        } else if (port != null) {
+            root = scheme("management.server.ssl", "server.ssl") + "://"
+                    + host(null, "management.server.address", "server.address") + ':' + port
+                    + path("management.server.base-path", "");
+        } else {
             return Optional.empty();
         }
-        String root = port == serverPort
-                ? serverUrl
-                        + path("server.servlet.context-path", "")
-                        + path("spring.mvc.servlet.path", "")
-                        + path("spring.webflux.base-path", "")
-                : scheme("management.server.ssl", "server.ssl") + "://"
-                        + host("management.server.address", "server.address") + ':' + port
-                        + path("management.server.base-path", "");
         return Optional.of(root + path("management.endpoints.web.base-path", "/actuator"));
     }
 
@@ -97,7 +181,11 @@ record SelfDescription(ServiceRegistryProperties properties, Environment environ
         return bare.isEmpty() ? "" : '/' + bare;
     }
 
-    private static String bracketed(String host) {
+    private static String authority(EndpointUri address) {
+        return address.host() + ':' + address.port();
+    }
+
+    static String bracketed(String host) {
         return host.indexOf(':') < 0 || host.startsWith("[") ? host : '[' + host + ']';
     }
 }

@@ -7,6 +7,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -16,6 +17,11 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnProperty(name = "serviceregistry.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ServiceRegistryProperties.class)
 class ServiceRegistryAutoConfiguration {
+
+    @Bean
+    static ConfigurationPropertiesBindHandlerAdvisor registryPropertyBindHandler() {
+        return PropertyBindHandler::new;
+    }
 
     /** Closed after the web server, as all beans are. */
     @Bean

@@ -3,12 +3,14 @@ package io.serviceregistry.spring;
 import io.serviceregistry.client.InstanceSpec;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
 
 /**
  * What an application sets. The descriptions are those that an IDE shows.
@@ -55,11 +57,26 @@ record ServiceRegistryProperties(
      * @param requiredWithin Time within which the application is to be registered, or else refuses to start. By default it starts in
      *     any case, and registers as soon as the registry answers.
      * @param drain How long the application takes calls as usual after it has said that it leaves, so that callers hear of it.
+     * @param healthCheck Whether the application reports DOWN or OUT_OF_SERVICE while its Actuator health does.
+     * @param healthGroup Actuator health group to check, such as readiness. All health indicators by default.
+     * @param healthInterval Time between two health checks.
+     * @param healthTimeout Time after which an unfinished health check counts as DOWN.
      */
     record Registering(
             @DefaultValue("true") boolean enabled,
-            @Nullable Duration requiredWithin,
-            @DefaultValue("2s") Duration drain) {}
+            @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration requiredWithin,
+
+            @DefaultValue("2s") @DurationUnit(ChronoUnit.SECONDS)
+            Duration drain,
+
+            @DefaultValue("true") boolean healthCheck,
+            @Nullable String healthGroup,
+
+            @DefaultValue("10s") @DurationUnit(ChronoUnit.SECONDS)
+            Duration healthInterval,
+
+            @DefaultValue("10s") @DurationUnit(ChronoUnit.SECONDS)
+            Duration healthTimeout) {}
 
     /**
      * What others learn of this instance.
@@ -67,8 +84,9 @@ record ServiceRegistryProperties(
      * @param id Name of the instance within its service. Host and port by default.
      * @param host Host or address where others reach it. By default server.address, or else the first address of this machine that
      *     is not a loopback one.
-     * @param port Port where others reach it, if it is not the one of the web server.
-     * @param scheme Scheme of its address. https by default if the web server has a certificate, or else http.
+     * @param port Port where others reach it, if it is not the port of its web server or gRPC server.
+     * @param scheme Scheme of its address. By default https if the web server has a certificate, or else http; grpc without a
+     *     web server.
      * @param managementUrl Address of the actuator. Found out by default.
      * @param zone Failure domain.
      * @param weight Share of the calls relative to its peers, for callers that go by it.
@@ -86,14 +104,22 @@ record ServiceRegistryProperties(
             @DefaultValue("" + InstanceSpec.DEFAULT_WEIGHT) int weight,
             @DefaultValue Set<String> tags,
             @DefaultValue Map<String, String> metadata,
-            @DefaultValue("15s") Duration ttl) {}
+
+            @DefaultValue("15s") @DurationUnit(ChronoUnit.SECONDS)
+            Duration ttl) {}
 
     /**
      * How others are found.
      *
      * @param enabled Whether other applications are found through the registry.
      * @param cacheDirectory Directory that remembers the instances found, for a start while the registry is away.
+     * @param heartbeatInterval Time between two of Spring Cloud's heartbeat events, after which gateways look for new services. 0
+     *     disables them.
      */
     record Finding(
-            @DefaultValue("true") boolean enabled, @Nullable Path cacheDirectory) {}
+            @DefaultValue("true") boolean enabled,
+            @Nullable Path cacheDirectory,
+
+            @DefaultValue("10s") @DurationUnit(ChronoUnit.SECONDS)
+            Duration heartbeatInterval) {}
 }

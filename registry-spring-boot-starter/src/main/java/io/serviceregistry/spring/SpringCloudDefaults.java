@@ -3,6 +3,7 @@ package io.serviceregistry.spring;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -21,7 +22,7 @@ final class SpringCloudDefaults implements ApplicationContextInitializer<Configu
     private static final String ZONE = "spring.cloud.loadbalancer.zone";
 
     /** With any of these off, instances come from another source, which may need the cache. */
-    private static final List<String> SWITCHES =
+    static final List<String> SWITCHES =
             List.of("serviceregistry.enabled", "serviceregistry.discovery.enabled", "spring.cloud.discovery.enabled");
 
     @Override
@@ -29,8 +30,11 @@ final class SpringCloudDefaults implements ApplicationContextInitializer<Configu
         ConfigurableEnvironment environment = context.getEnvironment();
         if (SWITCHES.stream().allMatch(each -> environment.getProperty(each, Boolean.class, true))) {
             Map<String, Object> defaults = new HashMap<>(Map.of(CACHE, "false", LISTING_HEALTH, "false"));
-            if (environment.containsProperty("serviceregistry.instance.zone")) {
-                defaults.put(ZONE, "${serviceregistry.instance.zone}");
+            String zone = Binder.get(environment)
+                    .bind("serviceregistry.instance.zone", String.class)
+                    .orElse("");
+            if (!zone.isBlank()) {
+                defaults.put(ZONE, zone.strip());
             }
             // Being last is not enough: Spring Boot moves the application's default properties behind these.
             defaults.keySet().removeIf(environment::containsProperty);

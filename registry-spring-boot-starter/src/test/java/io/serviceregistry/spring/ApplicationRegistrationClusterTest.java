@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.WatchListener;
@@ -19,12 +20,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.cloud.context.refresh.ContextRefresher;
-import org.springframework.context.event.ContextRefreshedEvent;
 
 /** What the registry hears while Spring takes an application through its life. */
 @ServiceRegistryTest
@@ -83,20 +81,15 @@ class ApplicationRegistrationClusterTest {
                 "payment",
                 registry.address(),
                 "serviceregistry.registration.enabled=false")) {
-            var properties = application.getBean(ServiceRegistryProperties.class);
-            var patient = new ApplicationRegistration(
-                    application.getBean(RegistryClient.class),
-                    new SelfDescription(properties, application.getEnvironment(), application.getBean(InetUtils.class)),
-                    properties.registration(),
-                    new ApplicationAvailabilityBean(),
-                    application,
-                    Duration.ofDays(1));
-            patient.refreshed(new ContextRefreshedEvent(application));
+            var registrations =
+                    new Registrations(application.getBean(RegistryClient.class), Duration.ZERO, Duration.ofDays(1));
+            var patient = new ApplicationStatus(registrations, () -> {}, application);
+            var registration = registrations.register(InstanceSpec.of("payment", "p1", "http://127.0.0.1:1"));
             patient.report(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
             registry.close();
             patient.report(new AvailabilityChangeEvent<>(this, ReadinessState.REFUSING_TRAFFIC));
             patient.report(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
-            assertThat(patient.isRunning()).isTrue();
+            assertThat(registration.state().isFinal()).isFalse();
         } finally {
             registry.close();
         }

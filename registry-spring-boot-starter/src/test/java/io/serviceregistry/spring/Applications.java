@@ -1,5 +1,13 @@
 package io.serviceregistry.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.serviceregistry.client.EffectiveStatus;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceQuery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -54,9 +62,38 @@ final class Applications {
 
     /** Calls one; the answer's status comes before its body. */
     static String get(ConfigurableApplicationContext application, String path) {
-        URI uri = URI.create("http://127.0.0.1:" + port(application) + path);
-        HttpRequest request =
-                HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(30)).build();
+        return send(request(application, path).build());
+    }
+
+    static String post(ConfigurableApplicationContext application, String path, String json) {
+        return send(request(application, path)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json))
+                .build());
+    }
+
+    /** Waits until the instances of a service have exactly these statuses. */
+    static void awaitStatuses(RegistryClient client, String service, EffectiveStatus... statuses) {
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(
+                                client.allInstances(ServiceQuery.of(service).withFilter(InstanceFilter.ALL)))
+                        .extracting(Instance::status)
+                        .containsExactly(statuses));
+    }
+
+    /** Waits until a service has one instance, which is UP. */
+    static Instance awaitInstance(RegistryClient client, String service) {
+        awaitStatuses(client, service, EffectiveStatus.UP);
+        return client.discover(ServiceQuery.of(service)).instances().get(0);
+    }
+
+    private static HttpRequest.Builder request(ConfigurableApplicationContext application, String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(application) + path))
+                .timeout(Duration.ofSeconds(30));
+    }
+
+    private static String send(HttpRequest request) {
         try {
             HttpResponse<String> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
             return answer.statusCode() + " " + answer.body();

@@ -11,12 +11,17 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration;
+import org.springframework.mock.web.MockServletContext;
 
 /** Which parts an application gets. No registry is needed: a client connects when it is asked for something. */
 class AutoConfigurationTest {
@@ -39,6 +44,9 @@ class AutoConfigurationTest {
                 .hasSingleBean(RegistryClient.class)
                 .hasSingleBean(RegistryClientMetrics.class)
                 .hasSingleBean(ApplicationRegistration.class)
+                .hasSingleBean(Registration.class)
+                .hasSingleBean(ServiceRegistry.class)
+                .hasSingleBean(AutoServiceRegistration.class)
                 .hasSingleBean(DiscoveryClient.class)
                 .hasSingleBean(ReactiveDiscoveryClient.class)
                 .hasBean("serviceregistryHealthIndicator"));
@@ -122,12 +130,57 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void routesAreRefreshedOnlyWhereTheyAreMadeOfServices() {
-        application.run(context -> assertThat(context).doesNotHaveBean(RouteRefresh.class));
+    void heartbeatsRunUnlessTheirIntervalIsZero() {
+        application.run(context ->
+                assertThat(context.getBean(Heartbeats.class).isRunning()).isTrue());
         application
-                .withPropertyValues("spring.cloud.gateway.server.webflux.discovery.locator.enabled=true")
-                .run(context -> assertThat(context.getBean(RouteRefresh.class).isRunning())
-                        .isTrue());
+                .withPropertyValues("serviceregistry.discovery.heartbeat-interval=0")
+                .run(context -> assertThat(context.getBean(Heartbeats.class).isRunning())
+                        .isFalse());
+    }
+
+    @Test
+    void registrationNeedsNeitherSpringCloudNorActuator() {
+        application
+                .withClassLoader(new FilteredClassLoader(
+                        "org.springframework.cloud.client",
+                        "org.springframework.boot.actuate",
+                        "org.springframework.boot.health"))
+                .run(context -> assertThat(context)
+                        .hasSingleBean(ApplicationRegistration.class)
+                        .doesNotHaveBean("registryRegistration")
+                        .doesNotHaveBean("followedServices")
+                        .doesNotHaveBean("serviceregistryHealthIndicator"));
+    }
+
+    @Test
+    void theRegistrationOfAnotherStarterTakesPrecedence() {
+        application
+                .withBean(SpringCloudContractClusterTest.Sidecar.class)
+                .run(context -> assertThat(context.getBean(Registration.class).getServiceId())
+                        .isEqualTo("sidecar"));
+    }
+
+    @Test
+    void aMockWebEnvironmentIsNotRegistered() {
+        application
+                .withBean("servletContext", MockServletContext.class)
+                .withPropertyValues(
+                        "serviceregistry.instance.port=443", "serviceregistry.registration.required-within=1")
+                .run(context ->
+                        assertThat(context.getBean(Registrations.class).all()).isEmpty());
+    }
+
+    @Test
+    void propertiesAreNormalizedWhenTheyAreBound() {
+        application
+                .withPropertyValues(
+                        "serviceregistry.registration.drain=10", "serviceregistry.instance.id=${NO_POD_NAME:}")
+                .run(context -> {
+                    ServiceRegistryProperties properties = context.getBean(ServiceRegistryProperties.class);
+                    assertThat(properties.registration().drain()).hasSeconds(10);
+                    assertThat(properties.instance().id()).isNull();
+                });
     }
 
     @Test

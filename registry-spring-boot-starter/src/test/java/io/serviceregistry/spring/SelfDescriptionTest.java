@@ -3,22 +3,28 @@ package io.serviceregistry.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.convert.ApplicationConversionService;
-import org.springframework.cloud.commons.util.InetUtils;
-import org.springframework.cloud.commons.util.InetUtilsProperties;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
 
 class SelfDescriptionTest {
@@ -124,6 +130,48 @@ class SelfDescriptionTest {
                 .hasMessageContaining("serviceregistry.registration.enabled=false");
     }
 
+    @Test
+    void aGrpcServerBesideTheWebServerIsAnotherEndpoint() throws IOException {
+        Server grpc = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .build()
+                .start();
+        String[] web = {"spring.application.name=payment", "server.address=10.0.0.7", "local.management.port=8080"};
+        Endpoint actuator = new Endpoint("management", "http://10.0.0.7:8080/actuator");
+        try {
+            assertThat(describeWith(grpc, web).endpoints())
+                    .containsExactly(
+                            new Endpoint("http", "http://10.0.0.7:8080"),
+                            new Endpoint("grpc", "grpc://127.0.0.1:" + grpc.getPort()),
+                            actuator);
+            assertThat(describeWith(grpc, web[0], web[1], web[2], "serviceregistry.instance.scheme=grpcs")
+                            .endpoints())
+                    .containsExactly(new Endpoint("grpc", "grpcs://127.0.0.1:" + grpc.getPort()), actuator);
+        } finally {
+            grpc.shutdownNow();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ttl, 30ms",
+        "ttl, 25h",
+        "port, 0",
+        "port, 70000",
+        "weight, 0",
+        "zone, eu 1",
+        "host, http://payment",
+        "host, payment:8080",
+        "host, ${POD_IP}",
+        "id, ${POD_NAME}",
+        "scheme, https://"
+    })
+    void aValueThatCanNeverBeRegisteredIsRejectedWithItsProperty(String name, String value) {
+        String property = "serviceregistry.instance." + name;
+
+        assertThatThrownBy(() -> describe("spring.application.name=payment", property + '=' + value))
+                .hasMessageContaining(property);
+    }
+
     private static String actuator(int port, String... properties) {
         Stream<String> server = Stream.of(
                 "spring.application.name=payment", "server.address=10.0.0.7", "local.management.port=" + port);
@@ -134,6 +182,10 @@ class SelfDescriptionTest {
     }
 
     private static InstanceSpec describe(String... properties) {
+        return describeWith(null, properties);
+    }
+
+    private static InstanceSpec describeWith(@Nullable Server grpc, String... properties) {
         MockEnvironment environment = new MockEnvironment();
         environment.setConversionService(new ApplicationConversionService()); // as Spring Boot does
         Map<String, String> pairs = Arrays.stream(properties)
@@ -142,8 +194,16 @@ class SelfDescriptionTest {
         pairs.forEach(environment::setProperty);
         ServiceRegistryProperties bound = new Binder(new MapConfigurationPropertySource(pairs))
                 .bindOrCreate("serviceregistry", ServiceRegistryProperties.class);
-        try (InetUtils inet = new InetUtils(new InetUtilsProperties())) {
-            return new SelfDescription(bound, environment, inet).at(8080);
+        environment.setProperty("local.server.port", "8080");
+        try (var context = new GenericApplicationContext()) {
+            context.setEnvironment(environment);
+            if (grpc != null) {
+                context.getBeanFactory().registerSingleton("grpc", grpc);
+            }
+            context.refresh();
+            return new SelfDescription(
+                            bound, environment, new ApplicationServers(context), MachineAddress::ofFirstInterface)
+                    .spec();
         }
     }
 }

@@ -10,25 +10,25 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.client.discovery.event.HeartbeatMonitor;
 
-class RouteRefreshTest {
+class HeartbeatsTest {
 
     @Test
     @Timeout(120)
     void eachEventIsNewsToAGatewayEvenAfterAListenerFailed() throws InterruptedException {
         BlockingQueue<Object> values = new LinkedBlockingQueue<>();
-        RouteRefresh refresh = new RouteRefresh(
+        Heartbeats heartbeats = new Heartbeats(
                 event -> {
                     values.add(((HeartbeatEvent) event).getValue());
                     throw new IllegalStateException("a listener of the application");
                 },
                 Duration.ofMillis(50));
         HeartbeatMonitor ofGateway = new HeartbeatMonitor();
-        refresh.start();
+        heartbeats.start();
         try {
             assertThat(ofGateway.update(values.take())).isTrue();
             assertThat(ofGateway.update(values.take())).isTrue();
         } finally {
-            refresh.stop();
+            heartbeats.stop();
         }
     }
 }

@@ -1,0 +1,116 @@
+package io.serviceregistry.spring;
+
+import io.grpc.Server;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.event.SmartApplicationListener;
+import org.springframework.util.ClassUtils;
+
+/** Finds the servers that accept the application's calls: an embedded web server, a servlet container, and a gRPC server. */
+final class ApplicationServers implements SmartApplicationListener {
+
+    /** The events of Spring gRPC, of net.devh's starter and of LogNet's starter. All of them have {@code getServer()}. */
+    private static final Set<String> GRPC_EVENTS = Set.of("GrpcServerStartedEvent", "GRpcServerInitializedEvent");
+
+    private static final String SERVLET_CONTEXT = "servletContext";
+
+    /**
+     * A listening port.
+     *
+     * @param scheme null if Spring Boot's {@code server.ssl} properties decide
+     * @param address null if Spring Boot's {@code server.address} decides
+     */
+    record Listener(
+            int port, @Nullable String scheme, @Nullable InetAddress address) {}
+
+    private final ApplicationContext context;
+    private final List<Server> grpcServers = new CopyOnWriteArrayList<>();
+
+    ApplicationServers(ApplicationContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+        return GRPC_EVENTS.contains(type.getSimpleName());
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {
+        if (Reflection.get(event, "getServer") instanceof Server server) {
+            grpcServers.removeIf(Server::isShutdown);
+            grpcServers.add(server);
+        }
+    }
+
+    Optional<Listener> findWeb() {
+        if (isEmbedded()) {
+            return findPort("local.server.port");
+        }
+        if (!context.containsBean(SERVLET_CONTEXT)) {
+            return Optional.empty();
+        }
+        // A servlet container ignores server.port, which is often left over from development, so the connector is
+        // first.
+        return TomcatConnectors.find(ManagementFactory.getPlatformMBeanServer()).or(() -> findPort("server.port"));
+    }
+
+    Optional<Listener> findGrpc() {
+        return Stream.concat(grpcServers.stream(), context.getBeanProvider(Server.class).stream())
+                .flatMap(ApplicationServers::sockets)
+                .map(socket -> new Listener(socket.getPort(), "grpc", socket.getAddress()))
+                .findFirst();
+    }
+
+    /** Returns the context path of a WAR; empty if the application is not deployed in a servlet container. */
+    Optional<String> findWarPath() {
+        return isEmbedded() || !context.containsBean(SERVLET_CONTEXT)
+                ? Optional.empty()
+                : Optional.of((String) Reflection.get(context.getBean(SERVLET_CONTEXT), "getContextPath"));
+    }
+
+    boolean hasWebActuator() {
+        return context.containsBean("webEndpointDiscoverer");
+    }
+
+    boolean isGrpcServerStopped() {
+        return grpcServers.stream().anyMatch(Server::isShutdown);
+    }
+
+    /** Returns true in a {@code @SpringBootTest} with the default web environment, in which nothing listens. */
+    boolean isMockWebEnvironment() {
+        return context.containsBean(SERVLET_CONTEXT)
+                && ClassUtils.getPackageName(context.getBean(SERVLET_CONTEXT).getClass())
+                        .matches("org\\.springframework\\.(.*\\.)?mock\\..*");
+    }
+
+    /** Spring Boot sets this property when its web server has started. */
+    private boolean isEmbedded() {
+        return context.getEnvironment().containsProperty("local.server.port");
+    }
+
+    private Optional<Listener> findPort(String property) {
+        int port = context.getEnvironment().getProperty(property, Integer.class, 0);
+        return port > 0 ? Optional.of(new Listener(port, null, null)) : Optional.empty();
+    }
+
+    /** In-process servers and Unix domain sockets have no port. */
+    private static Stream<InetSocketAddress> sockets(Server server) {
+        try {
+            return server.getListenSockets().stream()
+                    .filter(InetSocketAddress.class::isInstance)
+                    .map(InetSocketAddress.class::cast);
+        } catch (IllegalStateException notRunning) {
+            return Stream.empty();
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.serviceregistry.spring;
+
+import java.net.URI;
+import java.util.Map;
+import org.springframework.cloud.client.serviceregistry.Registration;
+
+/** The application's own instance, as Spring Cloud sees it. A random port is known once the server has started. */
+final class CloudRegistration implements Registration {
+
+    private final SelfDescription description;
+
+    CloudRegistration(SelfDescription description) {
+        this.description = description;
+    }
+
+    SelfDescription description() {
+        return description;
+    }
+
+    @Override
+    public String getServiceId() {
+        return description.service();
+    }
+
+    @Override
+    public String getInstanceId() {
+        return description.instanceId();
+    }
+
+    @Override
+    public String getHost() {
+        return description.address().host();
+    }
+
+    @Override
+    public int getPort() {
+        return description.address().port();
+    }
+
+    @Override
+    public String getScheme() {
+        return description.address().scheme();
+    }
+
+    @Override
+    public boolean isSecure() {
+        return FoundInstance.isSecure(getScheme());
+    }
+
+    @Override
+    public URI getUri() {
+        return URI.create(getScheme() + "://" + getHost() + ':' + getPort());
+    }
+
+    /** Changes take effect with the next registration. */
+    @Override
+    public Map<String, String> getMetadata() {
+        return description.metadata();
+    }
+}

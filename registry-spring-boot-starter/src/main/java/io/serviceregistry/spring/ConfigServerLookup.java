@@ -1,0 +1,105 @@
+package io.serviceregistry.spring;
+
+import io.serviceregistry.client.RegistryClient;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Finds the Config Server for the Config client ({@code spring.cloud.config.discovery.enabled}).
+ *
+ * <p>The first lookups precede the application context, so each uses a client of its own. Later ones, which follow every heartbeat,
+ * use the application's live views.
+ */
+final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEvent>, InvocationHandler {
+
+    /** The Config client's extension point. It is implemented by a proxy, so the starter does not depend on the Config client. */
+    static final String FUNCTION = "org.springframework.cloud.config.client.ConfigServerInstanceProvider$Function";
+
+    /** Longer than for a call to a service: the JVM is cold, and the application may fail to start without the result. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private volatile ServiceRegistryProperties properties;
+    private volatile @Nullable FollowedServices ofApplication;
+
+    ConfigServerLookup(Binder binder, BindHandler decryption) {
+        this.properties = bind(binder, decryption);
+    }
+
+    static boolean isEnabled(Binder binder) {
+        return binder.bind("spring.cloud.config.discovery.enabled", Boolean.class)
+                        .orElse(false)
+                && SpringCloudDefaults.SWITCHES.stream()
+                        .allMatch(each -> binder.bind(each, Boolean.class).orElse(true));
+    }
+
+    static Class<?> functionType() {
+        return ClassUtils.resolveClassName(FUNCTION, null);
+    }
+
+    /** Spring Boot loads configuration in phases. A later phase adds the properties of the active profiles. */
+    void rebind(Binder binder, BindHandler decryption) {
+        properties = bind(binder, decryption);
+    }
+
+    Object asFunction() {
+        return Proxy.newProxyInstance(functionType().getClassLoader(), new Class<?>[] {functionType()}, this);
+    }
+
+    @Override
+    public Object invoke(Object proxy, Method method, Object[] arguments) {
+        return switch (method.getName()) {
+            case "apply" -> instances((String) arguments[0]);
+            case "equals" -> proxy == arguments[0];
+            case "hashCode" -> System.identityHashCode(proxy);
+            case "toString" -> "Config Server lookup in the service registry";
+            default -> throw new UnsupportedOperationException(method.toString());
+        };
+    }
+
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        // The Config Server may have moved the application to another namespace than its own.
+        event.getApplicationContext().getBeanProvider(FollowedServices.class).stream()
+                .filter(services -> services.namespace().equals(properties.namespace()))
+                .forEach(services -> ofApplication = services);
+    }
+
+    private List<ServiceInstance> instances(String service) {
+        FollowedServices shared = ofApplication;
+        if (shared != null) {
+            return new RegistryDiscoveryClient(shared).getInstances(service);
+        }
+        try (RegistryClient client = ConfiguredClient.of(properties)) {
+            return new RegistryDiscoveryClient(new FollowedServices(client, properties, TIMEOUT)).getInstances(service);
+        }
+    }
+
+    /** Leaves out the properties of the registration, whose placeholders may refer to values from the Config Server. */
+    private static ServiceRegistryProperties bind(Binder binder, BindHandler decryption) {
+        BindHandler lookupOnly = new AbstractBindHandler(new PropertyBindHandler(decryption)) {
+            @Override
+            public <T> @Nullable Bindable<T> onStart(
+                    ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+                return name.toString()
+                                .matches("serviceregistry\\.(instance|registration|discovery\\.heartbeat-interval)")
+                        ? null
+                        : super.onStart(name, target, context);
+            }
+        };
+        return binder.bindOrCreate("serviceregistry", Bindable.of(ServiceRegistryProperties.class), lookupOnly);
+    }
+}

@@ -1,0 +1,56 @@
+package io.serviceregistry.spring;
+
+import io.serviceregistry.client.grpc.EndpointUri;
+import io.serviceregistry.spring.ServiceRegistryProperties.Self;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+
+/**
+ * Rejects common mistakes in {@code serviceregistry.instance} by the name of the property, even if the registry is unreachable. The
+ * registry checks the remaining rules, and its rejection stops the start too.
+ */
+final class InstanceProperties {
+    private static final Duration MIN_TTL = Duration.ofSeconds(1);
+    private static final Duration MAX_TTL = Duration.ofHours(24);
+    private static final int MAX_PORT = 65_535;
+    private static final int MAX_WEIGHT = 1_000_000;
+
+    private InstanceProperties() {}
+
+    static void check(Self self) {
+        Duration ttl = self.ttl();
+        require(ttl.compareTo(MIN_TTL) >= 0 && ttl.compareTo(MAX_TTL) <= 0, "ttl", ttl, "1s to 24h");
+        Integer port = self.port();
+        require(port == null || (port > 0 && port <= MAX_PORT), "port", port, "1 to " + MAX_PORT);
+        require(self.weight() > 0 && self.weight() <= MAX_WEIGHT, "weight", self.weight(), "1 to " + MAX_WEIGHT);
+        require(
+                self.zone().matches("[A-Za-z0-9._-]{0,64}"),
+                "zone",
+                self.zone(),
+                "at most 64 letters, digits, dots, underscores and dashes");
+        String host = self.host();
+        require(
+                host == null || isHost(SelfDescription.bracketed(host)),
+                "host",
+                host,
+                "a host name or an IP address, without a scheme or a port");
+        String scheme = self.scheme();
+        require(scheme == null || scheme.matches("[A-Za-z][A-Za-z0-9.-]*"), "scheme", scheme, "a scheme such as https");
+        // Spring Boot leaves a placeholder as it is if it cannot resolve it. All replicas would then have the same id.
+        String id = self.id();
+        require(id == null || !id.contains("${"), "id", id, "an id whose placeholders are all resolved");
+    }
+
+    private static boolean isHost(String host) {
+        return host.matches("\\[[0-9A-Fa-f:.]+(%.+)?]|[^\\[/@?#]+")
+                && EndpointUri.read("http://" + host + ":1").isPresent();
+    }
+
+    private static void require(boolean valid, String property, @Nullable Object value, String expected) {
+        if (!valid) {
+            throw new InvalidConfigurationPropertyValueException(
+                    "serviceregistry.instance." + property, value, "expected: " + expected);
+        }
+    }
+}
