@@ -70,7 +70,7 @@ final class AgentRun {
         try (Checker checker = new Checker(client, this::say)) {
             Agent agent = new Agent(client, checker, session.clock(), options.drain, this::say);
             agent.takeOver(savedState());
-            try (AgentApi api = new AgentApi(agent, client, token)) {
+            try (AgentApi api = new AgentApi(agent, client, token, this::say)) {
                 if (options.apiPort != null) {
                     say("API at http://127.0.0.1:" + api.listen(options.apiPort));
                 }

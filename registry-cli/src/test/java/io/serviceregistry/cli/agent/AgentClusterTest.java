@@ -222,6 +222,32 @@ class AgentClusterTest {
         assertThat(watch.get()).contains("'instance_id':'a/b+c'");
     }
 
+    @Test
+    void allWaitersGetTheWholeOfAResponseOfManyChunks() throws Exception {
+        String metadata = "{'metadata':{'note':'" + "x".repeat(7_000) + "'}}";
+        for (int i = 0; i < 6; i++) {
+            put("crowded/" + i, metadata);
+        }
+        soon().untilAsserted(() -> assertThat(
+                        agent.call("GET /v1/services/crowded", "").split("'instance_id'", -1))
+                .hasSize(7));
+        String revision = agent.call("GET /v1/services/crowded", "").replaceFirst("(?s).*?'revision':(\\d+).*", "$1");
+        List<FutureTask<String>> waiters = Stream.generate(() ->
+                        new FutureTask<>(() -> agent.call("GET /v1/services/crowded?wait=5m&after=" + revision, "")))
+                .limit(20)
+                .toList();
+        waiters.forEach(waiter -> new Thread(waiter).start());
+
+        put("crowded/last", "{}");
+
+        for (FutureTask<String> waiter : waiters) {
+            assertThat(waiter.get().strip())
+                    .startsWith("200")
+                    .hasSizeGreaterThan(42_000)
+                    .endsWith("}]}");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "403, Host: localhost.rebound.example",

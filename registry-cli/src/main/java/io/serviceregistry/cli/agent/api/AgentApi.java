@@ -3,10 +3,10 @@ package io.serviceregistry.cli.agent.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
@@ -14,9 +14,16 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.PrematureChannelClosureException;
+import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpChunkedInput;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.stream.ChunkedStream;
+import io.netty.handler.stream.ChunkedWriteHandler;
+import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -24,16 +31,23 @@ import io.serviceregistry.cli.agent.Agent;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.ExitCode;
 import io.serviceregistry.client.RegistryClient;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The port of the API. On Netty, which the client brings anyway: a watch holds no thread, and ends with its connection. */
 public final class AgentApi implements AutoCloseable {
     static final int MAX_CONNECTIONS = 1_024;
 
+    private static final int CHUNK_BYTES = 16 << 10;
+    private static final byte[] NO_INSTANCES = {};
     private static final long MAX_SILENT_SECONDS =
             ApiRoutes.MAX_WAIT.plusMinutes(1).toSeconds();
 
@@ -41,10 +55,16 @@ public final class AgentApi implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("agent-api", true), NioIoHandler.newFactory());
     private final LocalCallers callers;
     private final ApiRoutes routes;
+    private final Consumer<String> warnings;
+
+    /** The connections with an unfinished response, the oldest first, and the instances that each response shares with others. */
+    private final Map<Channel, byte[]> unread = new LinkedHashMap<>();
+
     private int connections;
 
     /** With a token, callers must show it. */
-    public AgentApi(Agent agent, RegistryClient client, @Nullable String token) {
+    public AgentApi(Agent agent, RegistryClient client, @Nullable String token, Consumer<String> warnings) {
+        this.warnings = warnings;
         callers = new LocalCallers(token);
         routes = new ApiRoutes(agent, new LiveViews(client, thread));
     }
@@ -62,6 +82,7 @@ public final class AgentApi implements AutoCloseable {
                                         new ReadTimeoutHandler(MAX_SILENT_SECONDS, TimeUnit.SECONDS),
                                         new HttpServerCodec(),
                                         new RequestLimits(),
+                                        new ChunkedWriteHandler(),
                                         new Connection());
                     }
                 })
@@ -102,7 +123,7 @@ public final class AgentApi implements AutoCloseable {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-            if (!underway.isDone() || !context.channel().isWritable()) {
+            if (!underway.isDone() || unread.containsKey(context.channel())) {
                 var unused = context.close(); // asks on without reading: answers would pile up, or pass each other
                 return;
             }
@@ -118,17 +139,58 @@ public final class AgentApi implements AutoCloseable {
                             request.uri(),
                             request.content().toString(UTF_8)));
             underway = answer;
-            var unused = answer.thenAccept(given -> send(context, given, keepAlive));
+            var unused = answer.thenAccept(given -> send(context, given, keepAlive))
+                    .exceptionally(failure -> {
+                        if (!answer.isCancelled()) {
+                            exceptionCaught(context, failure);
+                        }
+                        return null;
+                    });
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (!(cause instanceof IOException
+                    || cause instanceof ReadTimeoutException
+                    || cause instanceof PrematureChannelClosureException)) {
+                warnings.accept("Closed a connection to the API after an error: " + cause);
+            }
             var unused = context.close();
         }
     }
 
-    private static void send(ChannelHandlerContext context, Answer answer, boolean keepAlive) {
-        var unused = context.writeAndFlush(answer.toResponse(keepAlive))
-                .addListener(keepAlive ? ChannelFutureListener.CLOSE_ON_FAILURE : ChannelFutureListener.CLOSE);
+    private void send(ChannelHandlerContext context, Answer answer, boolean keepAlive) {
+        FullHttpResponse response = answer.toResponse(keepAlive);
+        unread.put(context.channel(), Objects.requireNonNullElse(answer.instances(), NO_INSTANCES));
+        var unused = context.write(
+                new DefaultHttpResponse(response.protocolVersion(), response.status(), response.headers()));
+        // In chunks: Netty copies all that it is given to direct memory, once for each connection.
+        var unusedToo = context.writeAndFlush(new HttpChunkedInput(
+                        new ChunkedStream(new ByteBufInputStream(response.content()), CHUNK_BYTES)))
+                .addListener(written -> {
+                    unread.remove(context.channel());
+                    if (!written.isSuccess()) {
+                        context.pipeline().fireExceptionCaught(written.cause());
+                    } else if (!keepAlive) {
+                        var closing = context.close();
+                    }
+                });
+        disconnectSlowReaders();
+    }
+
+    /** Slow readers keep the responses about old snapshots in memory. These may take a quarter of the heap. */
+    private void disconnectSlowReaders() {
+        while (unread.size() > 1
+                && unread.values().stream()
+                                .distinct()
+                                .mapToLong(shared -> shared.length)
+                                .sum()
+                        > Runtime.getRuntime().maxMemory() / 4) {
+            Channel slowest = unread.keySet().iterator().next();
+            unread.remove(slowest);
+            warnings.accept("Disconnected " + slowest.remoteAddress()
+                    + " from the API: unread responses fill a quarter of the heap");
+            var unused = slowest.close();
+        }
     }
 }

@@ -1,22 +1,45 @@
 package io.serviceregistry.cli.agent.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A status of HTTP and its body. */
-record Answer(int status, ObjectNode body) {
+/**
+ * A status of HTTP and its body.
+ *
+ * @param instances the JSON of the body's last field, {@code instances}, which all responses about one snapshot share; null without that field
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record Answer(int status, ObjectNode body, byte @Nullable [] instances) {
+    Answer(int status, ObjectNode body) {
+        this(status, body, null);
+    }
+
     static Answer error(int status, String reason, @Nullable String message) {
         return new Answer(
                 status,
                 JsonNodeFactory.instance.objectNode().put("reason", reason).put("message", message));
+    }
+
+    /** The encoded body, in parts, so that the instances are not copied. */
+    private List<byte[]> parts() {
+        String json = body.toString();
+        return instances == null
+                ? List.of((json + '\n').getBytes(UTF_8))
+                : List.of(
+                        (json.substring(0, json.length() - 1) + ",\"instances\":").getBytes(UTF_8),
+                        instances,
+                        "}\n".getBytes(UTF_8));
     }
 
     CompletableFuture<Answer> now() {
@@ -24,12 +47,12 @@ record Answer(int status, ObjectNode body) {
     }
 
     FullHttpResponse toResponse(boolean keepAlive) {
-        byte[] bytes = (body + "\n").getBytes(StandardCharsets.UTF_8);
-        FullHttpResponse response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), Unpooled.wrappedBuffer(bytes));
+        ByteBuf content = Unpooled.wrappedBuffer(parts().toArray(byte[][]::new));
+        FullHttpResponse response =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), content);
         response.headers()
                 .set("Content-Type", "application/json")
-                .setInt("Content-Length", bytes.length)
+                .setInt("Content-Length", content.readableBytes())
                 .set("Cache-Control", "no-store")
                 .set("X-Content-Type-Options", "nosniff")
                 .set("Connection", keepAlive ? "keep-alive" : "close");

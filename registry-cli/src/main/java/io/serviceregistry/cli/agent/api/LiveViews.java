@@ -11,6 +11,7 @@ import io.serviceregistry.client.ViewChange;
 import io.serviceregistry.client.ViewListener;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Answers questions about services. A service is followed from the first question on, however many ask. Confined to the API's thread. */
 final class LiveViews {
@@ -75,6 +78,9 @@ final class LiveViews {
         /** With the revision that each has seen. */
         private final Map<CompletableFuture<Answer>, String> waiting = new HashMap<>();
 
+        private @Nullable ServiceSnapshot encodedSnapshot;
+        private byte[] encoded = {};
+
         Followed(ServiceView view) {
             this.view = view;
             this.first = view.state();
@@ -127,9 +133,22 @@ final class LiveViews {
                     .put("connected", view.isConnected())
                     .put("age_millis", view.age().map(Duration::toMillis).orElse(null));
             known.whyNoneHealthy().ifPresent(reason -> json.put("empty_reason", reason.name()));
-            json.putArray("instances")
-                    .addAll(known.healthy().stream().map(InstanceJson::of).toList());
-            return new Answer(200, json);
+            return new Answer(200, json, instancesOf(known));
+        }
+
+        /** Encodes each snapshot once, one instance at a time. */
+        @SuppressWarnings(
+                "ReferenceEquality") // a snapshot is immutable, and comparing its instances costs as much as encoding
+        // them
+        private byte[] instancesOf(ServiceSnapshot snapshot) {
+            if (snapshot != encodedSnapshot) {
+                encoded = snapshot.healthy().stream()
+                        .map(instance -> InstanceJson.of(instance).toString())
+                        .collect(Collectors.joining(",", "[", "]"))
+                        .getBytes(StandardCharsets.UTF_8);
+                encodedSnapshot = snapshot;
+            }
+            return encoded;
         }
     }
 }
