@@ -102,7 +102,7 @@ watch:
   history-changes: 100000       # 1..10000000
   # What they may take, roughly; whichever is reached first.
   history-size: 64MB            # 1MB..4GB
-  # The most watches that this node has open.
+  # The most watches that this node has open. At the limit, callers get equal shares.
   max-watches: 10000            # 1..1000000
 
 limits:

@@ -102,7 +102,10 @@ final class Lobby {
                 new ArrayList<>(http.servers(List.of(new NotReadyRoutes(this::notReady)), CallObserver.NONE));
         doors.add(new NotReadyGrpcServer(Listener.forClients(config, tls, rooms), this::notReady));
         if (config.dns().door().enabled()) {
-            doors.add(new DnsServer(Listener.forDoor(config, config.dns().door(), tls, rooms), config.dns()));
+            doors.add(new DnsServer(
+                    Listener.forDoor(config, config.dns().door(), tls, rooms),
+                    NodeSettings.responseBudget(Runnable::run, clock),
+                    config.dns()));
         }
         BindableService introductions = new MembershipGrpcService(
                 config.cluster().id(), membership, List::of, told -> List.of(), supportedLevel);

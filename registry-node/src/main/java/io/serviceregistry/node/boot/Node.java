@@ -8,11 +8,11 @@ import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.Port;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.directory.DataDirectory;
 import io.serviceregistry.node.directory.StartFailures;
 import io.serviceregistry.node.disk.DiskWatch;
-import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.door.PortInUseException;
@@ -94,9 +94,6 @@ public final class Node {
     private static final Duration ADDRESSES_PERIOD = Duration.ofSeconds(1);
     private static final Duration WATCH_PERIOD = Duration.ofSeconds(1);
 
-    /** Of the heap, what answers may take that their readers have not taken yet: what most of it is for is the registry itself. */
-    private static final int SHARE_OF_ANSWERS = 4;
-
     /** For a door that has been drained, or has nothing to drain. */
     private static final Duration TO_CLOSE = Duration.ofMillis(500);
 
@@ -120,7 +117,7 @@ public final class Node {
     private final ClusterDiary diary;
     private final NodeMetrics metrics = new NodeMetrics();
     private final AdmissionControl gate;
-    private final AnswerRoom answers;
+    private final ResponseBudget responses;
     private final List<Door> doors;
     private final FutureTask<Optional<String>> stop = new FutureTask<>(this::stopParts);
     private volatile boolean stopping;
@@ -210,7 +207,8 @@ public final class Node {
         meters.bindReads(reads, replica.barrier());
         this.gate = new AdmissionControl(self, auth, views, replica.barrier(), parts::atTheGate);
         meters.bindAccess(auth, gate, views);
-        this.answers = new AnswerRoom(Runtime.getRuntime().maxMemory() / SHARE_OF_ANSWERS, clock);
+        this.responses = NodeSettings.responseBudget(threads.rpc(), clock);
+        meters.bindResponses(responses);
         ClusterControl control =
                 new ClusterChanges(roster, raft.consensus(), raft, peers, membership, dialler, book, views);
         Door forNodes = new PeerServer(
@@ -241,7 +239,7 @@ public final class Node {
                                         raft.consensus(),
                                         useCases(reads, control, clock),
                                         gate,
-                                        answers,
+                                        responses,
                                         metrics,
                                         clock,
                                         threads)
@@ -441,7 +439,7 @@ public final class Node {
         replica.state().watches().tick();
         diary.tick();
         checks.tick();
-        threads.completions().execute(answers::tick);
+        threads.completions().execute(responses::tick);
         sayWhetherServing();
         var unused = replica.barrier()
                 .await(FRESHNESS_PERIOD.multipliedBy(2))

@@ -3,17 +3,17 @@ package io.serviceregistry.node.boot;
 import io.grpc.BindableService;
 import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.consul.ConsulDoor;
 import io.serviceregistry.node.dns.DnsServer;
-import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.eureka.EurekaDoor;
 import io.serviceregistry.node.eureka.LocalSide;
 import io.serviceregistry.node.http.BrowserRules;
+import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.http.HttpRoutes;
-import io.serviceregistry.node.http.PacedAnswers;
 import io.serviceregistry.node.http.ProbeRoutes;
 import io.serviceregistry.node.http.prometheus.MetricsRoutes;
 import io.serviceregistry.node.http.prometheus.TargetRoutes;
@@ -47,7 +47,7 @@ record NodeDoors(
         ConsensusView consensus,
         UseCases useCases,
         AdmissionControl gate,
-        AnswerRoom answers,
+        ResponseBudget responses,
         NodeMetrics metrics,
         Clock clock,
         NodeThreads threads) {
@@ -65,7 +65,7 @@ record NodeDoors(
                         .toList(),
                 config.limits(),
                 gate,
-                answers,
+                responses,
                 new CallThreads(threads.rpcRenewals(), threads.rpc())));
         HttpPorts http = new HttpPorts(config, tls, rooms);
         http.add(() -> routes(api));
@@ -79,7 +79,8 @@ record NodeDoors(
             http.add(config.eureka().door(), () -> eureka.routes(threads.rpc()));
             doors.add(eureka);
         }
-        doors.addAll(http.servers(List.of(new BrowserRules(cluster, tls.mode()), new PacedAnswers(answers)), calls));
+        doors.addAll(
+                http.servers(List.of(new BrowserRules(cluster, tls.mode()), new BudgetedResponses(responses)), calls));
         if (config.dns().door().enabled()) {
             doors.add(dns(calls));
         }
@@ -89,6 +90,7 @@ record NodeDoors(
     private Door dns(CallMeters calls) {
         return new DnsServer(
                 Listener.forDoor(config, config.dns().door(), tls, rooms),
+                responses,
                 config.dns(),
                 config.self().http().orElse(config.self().grpc()).host(),
                 useCases.discovery(),

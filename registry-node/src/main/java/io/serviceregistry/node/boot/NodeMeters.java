@@ -4,6 +4,7 @@ import io.serviceregistry.node.auth.Auth;
 import io.serviceregistry.node.checks.CheckCounts;
 import io.serviceregistry.node.connection.ConnectionRoom;
 import io.serviceregistry.node.connection.Limit;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.core.model.CheckStatus;
@@ -164,6 +165,12 @@ final class NodeMeters {
             OptionalLong ageMillis = barrier.ageMillis();
             return ageMillis.isPresent() ? ageMillis.getAsLong() / MILLIS : Double.NaN;
         });
+    }
+
+    void bindResponses(ResponseBudget budget) {
+        metrics.gauge(Metric.RESPONSE_MEMORY, budget::usedBytes);
+        metrics.gauge(Metric.RESPONSES_WAITING, budget::waiting);
+        metrics.counter(Metric.RESPONSE_DISCONNECTS, budget::disconnects);
     }
 
     private void bindWatches(WatchHub watches) {

@@ -3,14 +3,17 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.RaftConfig;
 import io.serviceregistry.node.config.WatchConfig;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.membership.Phase;
 import io.serviceregistry.node.raft.RaftSettings;
 import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replication.LaneLimits;
 import io.serviceregistry.node.replication.WriteConfig;
+import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.watch.WatchLimits;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 
 /** From the operator's configuration to what the parts ask for. */
 final class NodeSettings {
@@ -50,5 +53,11 @@ final class NodeSettings {
                 WriteConfig.of(config.lease().tick(), lanes, config.clusterSettings()),
                 READ_ATTEMPT,
                 config.auth().closed());
+    }
+
+    /** A quarter of the heap for responses, and half of it for open calls: with 256 MiB, 10,000 watches by HTTP. */
+    static ResponseBudget responseBudget(Executor executor, Clock clock) {
+        long heap = Runtime.getRuntime().maxMemory();
+        return new ResponseBudget(heap / 4, heap / 2, executor, clock);
     }
 }

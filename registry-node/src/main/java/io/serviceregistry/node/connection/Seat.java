@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #release}.
  */
 public final class Seat {
+    /** The open calls of the connection, counted by the {@link ResponseBudget}. */
+    final AtomicInteger calls = new AtomicInteger();
+
     private final ConnectionRoom room;
     private final InetAddress address;
     private final CompletableFuture<Boolean> dismissed = new CompletableFuture<>();

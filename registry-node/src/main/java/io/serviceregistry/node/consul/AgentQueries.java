@@ -22,6 +22,7 @@ record AgentQueries(Catalogs catalogs, Answers answers, Shapes shapes) {
         return answer(
                 call,
                 seen -> Answers.json(
+                        call,
                         HttpStatus.OK,
                         Shapes.byField(
                                 "ID",
@@ -35,6 +36,7 @@ record AgentQueries(Catalogs catalogs, Answers answers, Shapes shapes) {
         return answer(
                 call,
                 seen -> Answers.json(
+                        call,
                         HttpStatus.OK,
                         Shapes.byField("CheckID", Shapes.checks(all(call, seen)).filter(filter))));
     }
@@ -46,6 +48,7 @@ record AgentQueries(Catalogs catalogs, Answers answers, Shapes shapes) {
         return answer(call, seen -> {
             ObjectNode service = shapes.service(seen.catalog(), one(call, seen));
             return Answers.json(
+                    call,
                     HttpStatus.OK,
                     service.put("ContentHash", service.path("ModifyIndex").asText()));
         });
@@ -75,7 +78,10 @@ record AgentQueries(Catalogs catalogs, Answers answers, Shapes shapes) {
 
     private CompletableFuture<HttpResponse> answer(Call call, Function<Seen, HttpResponse> answer) {
         return catalogs.read(call.caller(), ReadOptions.LINEARIZABLE, Need.ANY_GRANT)
-                .thenCompose(seen -> answers.single(() -> answer.apply(seen)));
+                .thenCompose(seen -> answers.single(
+                        call,
+                        new Topic(Topic.Kind.NODE, call.node().name()).instances(seen.catalog()),
+                        () -> answer.apply(seen)));
     }
 
     private ObjectNode health(Seen seen, Listing listing) {
@@ -93,7 +99,7 @@ record AgentQueries(Catalogs catalogs, Answers answers, Shapes shapes) {
         };
         boolean text = call.parameter("format").equals("text")
                 || call.request().headers().get("accept", "").startsWith("text/plain");
-        return text ? HttpResponse.of(status, MediaType.PLAIN_TEXT_UTF_8, word) : Answers.json(status, json);
+        return text ? HttpResponse.of(status, MediaType.PLAIN_TEXT_UTF_8, word) : Answers.json(call, status, json);
     }
 
     private static String aggregate(List<Listing> listings) {

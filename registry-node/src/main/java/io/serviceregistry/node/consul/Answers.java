@@ -6,68 +6,81 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
-import java.io.ByteArrayOutputStream;
+import com.linecorp.armeria.common.ResponseHeaders;
+import io.serviceregistry.node.http.BudgetedResponses;
+import io.serviceregistry.node.http.ResponseBody;
+import io.serviceregistry.node.http.SharedResponses;
 import java.io.UncheckedIOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Makes the JSON of answers on one thread, and keeps the latest: a change that wakes a thousand callers is written once. Thread-safe. */
+/** Builds JSON responses on one thread. A change that wakes a thousand callers is written once. Thread-safe. */
 final class Answers {
+    /** The estimate for one instance. */
+    private static final int INSTANCE_BYTES = 1 << 10;
+
     private static final JsonMapper JSON = new JsonMapper();
-
-    /** Beside its key and its JSON. */
-    private static final int BYTES_OF_AN_ENTRY = 200;
-
-    /** An answer and its index; {@code json} is empty while a refusal for its size is kept. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Kept(long index, byte[] json) {}
-
-    /** {@code value} is {@link Rows}, or anything that Jackson writes. */
-    record Made(long index, Object value) {}
 
     /** Rows that are written one by one, so that a long list is never in memory as a tree. */
     record Rows(Stream<? extends JsonNode> stream) {}
 
     private final Executor thread;
-    private final long maxBytes;
-    private final Map<String, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
-    private long bytes;
+    private final SharedResponses shared;
 
-    /** {@code maxBytes} is for one answer, and for all that are kept. */
-    Answers(Executor thread, long maxBytes) {
+    Answers(Executor thread) {
         this.thread = thread;
-        this.maxBytes = maxBytes;
+        this.shared = new SharedResponses(thread);
     }
 
-    /** An answer of at least this index. It is made of the newest state, so one serves all who are queued, whatever each has seen. */
-    CompletableFuture<Kept> shared(String key, long leastIndex, Supplier<Made> newest) {
-        return single(() -> {
-            Kept found = kept.get(key);
-            if (found == null || found.index() < leastIndex) {
-                Made made = newest.get();
-                found = new Kept(made.index(), write(made.value()));
-                keep(key, found);
-            }
-            if (found.json().length == 0) {
-                throw new Refusal(
-                        429, "The answer takes more than " + maxBytes + " bytes: ask by service, tag or filter");
-            }
-            return found;
-        });
+    /** A response of at least this index. It is built from the newest state, so it serves all callers that wait for it. */
+    CompletableFuture<SharedResponses.Response> shared(
+            Call call, String key, long leastIndex, int instances, Supplier<SharedResponses.Content> newest) {
+        return shared.get(call.context(), key, leastIndex, estimate(instances), newest);
     }
 
-    /** Runs what is for one caller alone. */
-    <T> CompletableFuture<T> single(Supplier<T> answer) {
-        return CompletableFuture.supplyAsync(answer, thread);
+    /** Builds a response for one caller alone. */
+    CompletableFuture<HttpResponse> single(Call call, int instances, Supplier<HttpResponse> response) {
+        return CompletableFuture.supplyAsync(
+                        () -> BudgetedResponses.build(call.context(), estimate(instances), response), thread)
+                .thenCompose(built -> built);
+    }
+
+    private static long estimate(int instances) {
+        return (instances + 1L) * INSTANCE_BYTES;
     }
 
     static HttpResponse json(HttpStatus status, Object answer) {
         return HttpResponse.of(status, MediaType.JSON, bytes(answer));
+    }
+
+    /** The same within {@link #single}, for a response that may be large. */
+    static HttpResponse json(Call call, HttpStatus status, Object answer) {
+        return BudgetedResponses.send(
+                call.context(),
+                ResponseHeaders.builder(status).contentType(MediaType.JSON).build(),
+                body(answer));
+    }
+
+    /** {@code value} is {@link Rows}, or anything that Jackson writes. */
+    static ResponseBody.Writer body(Object value) {
+        return out -> {
+            if (!(value instanceof Rows rows)) {
+                out.write(bytes(value));
+                return;
+            }
+            out.write('[');
+            AtomicBoolean first = new AtomicBoolean(true);
+            rows.stream().forEachOrdered(row -> {
+                if (!first.getAndSet(false)) {
+                    out.write(',');
+                }
+                out.write(bytes(row));
+            });
+            out.write(']');
+        };
     }
 
     static byte[] bytes(Object value) {
@@ -76,33 +89,5 @@ final class Answers {
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e); // of plain values into memory
         }
-    }
-
-    private byte[] write(Object answer) {
-        if (!(answer instanceof Rows rows)) {
-            return bytes(answer);
-        }
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write('[');
-        rows.stream().takeWhile(row -> out.size() <= maxBytes).forEach(row -> {
-            if (out.size() > 1) {
-                out.write(',');
-            }
-            out.writeBytes(bytes(row));
-        });
-        out.write(']');
-        return out.size() > maxBytes ? new byte[0] : out.toByteArray();
-    }
-
-    private void keep(String key, Kept answer) {
-        bytes += size(key, answer) - size(key, kept.put(key, answer));
-        while (bytes > maxBytes) {
-            String eldest = kept.keySet().iterator().next();
-            bytes -= size(eldest, kept.remove(eldest));
-        }
-    }
-
-    private static long size(String key, @Nullable Kept answer) {
-        return answer == null ? 0 : BYTES_OF_AN_ENTRY + 2L * key.length() + answer.json().length;
     }
 }

@@ -92,9 +92,9 @@ record Call(
         extendTimeout(millis);
         ScheduledExecutorService loop = context.eventLoop();
         var timer = loop.schedule(() -> wait.complete(null), millis, TimeUnit.MILLISECONDS);
+        var unused = wait.whenComplete((done, failure) -> timer.cancel(false));
         return wait.thenRunAsync(
                 () -> {
-                    timer.cancel(false);
                     if (context.log().isComplete()) {
                         throw new Refusal(499, "The caller has gone");
                     }

@@ -37,9 +37,6 @@ public final class ConsulDoor implements Door {
     private static final long TTL_TIMERS_EVERY_MILLIS = 250;
     private static final long BRIDGE_EVERY_MILLIS = 1_000;
 
-    /** For one answer, and for those that are kept. */
-    private static final int SHARE_OF_ANSWERS = 32;
-
     /** Beside those of blocking queries, which may all be woken at once. */
     private static final int MAX_WAITING_ANSWERS = 10_000;
 
@@ -204,8 +201,7 @@ public final class ConsulDoor implements Door {
                 new LinkedBlockingQueue<>(maxWaiting + MAX_WAITING_ANSWERS),
                 node.threads().apply(name));
         threads.add(thread);
-        return new Answers(
-                thread, Math.min(Integer.MAX_VALUE / 2, Runtime.getRuntime().maxMemory() / SHARE_OF_ANSWERS));
+        return new Answers(thread);
     }
 
     /** Its queue is bounded by the calls under way. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
@@ -12,6 +11,8 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.http.BudgetedResponses;
+import io.serviceregistry.node.http.SharedResponses;
 import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.node.service.DeniedException;
 import io.serviceregistry.node.service.ReadOptions;
@@ -57,19 +58,33 @@ final class Queries {
     CompletableFuture<HttpResponse> answer(Call call, Topic topic, Function<Seen, Object> answer, Need... needs) {
         return await(call, topic, needs)
                 .thenCompose(seen -> answers.apply(topic)
-                        .shared(key(call, seen), topic.unchangedSince(seen.catalog()), () -> {
-                            Seen newest = catalogs.newest(seen);
-                            return new Answers.Made(topic.index(newest.catalog()), answer.apply(newest));
-                        })
-                        .thenApply(kept -> response(call, topic, seen, kept)));
+                        .shared(
+                                call,
+                                key(call, seen),
+                                topic.unchangedSince(seen.catalog()),
+                                topic.instances(seen.catalog()),
+                                () -> {
+                                    Seen newest = catalogs.newest(seen);
+                                    return new SharedResponses.Content(
+                                            topic.index(newest.catalog()),
+                                            ResponseHeaders.of(HttpStatus.OK),
+                                            Answers.body(answer.apply(newest)));
+                                })
+                        .thenCompose(shared -> BudgetedResponses.sendShared(
+                                call.context(), jsonHeaders(call, topic, seen, shared.version()), shared.body())));
     }
 
     /** The same of an answer for this caller alone. */
     CompletableFuture<HttpResponse> answerAlone(Call call, Topic topic, Function<Seen, Object> answer, Need need) {
         return await(call, topic, need)
                 .thenCompose(seen -> answers.apply(topic)
-                        .single(() ->
-                                response(call, topic, seen, new Answers.Kept(0, Answers.bytes(answer.apply(seen))))));
+                        .single(
+                                call,
+                                topic.instances(seen.catalog()),
+                                () -> BudgetedResponses.send(
+                                        call.context(),
+                                        jsonHeaders(call, topic, seen, 0),
+                                        Answers.body(answer.apply(seen)))));
     }
 
     /** What to answer from, once the call has waited as it asks to. */
@@ -91,7 +106,7 @@ final class Queries {
                     }
                     return call.endAfter(
                                     waitMillis + random.nextLong(waitMillis / JITTER + 1),
-                                    waits.add(topic, index, seen.catalog()))
+                                    waits.add(call.caller().address(), topic, index, seen.catalog()))
                             .thenCompose(woken -> read(call, topic, needs));
                 });
     }
@@ -114,13 +129,11 @@ final class Queries {
         return millis == 0 ? DEFAULT_WAIT_MILLIS : Math.min(MAX_WAIT_MILLIS, millis);
     }
 
-    private HttpResponse response(Call call, Topic topic, Seen seen, Answers.Kept answer) {
-        long index = Math.max(answer.index(), topic.index(seen.catalog()));
-        return HttpResponse.of(
-                headers(HttpStatus.OK, call, topic, seen, index)
-                        .contentType(MediaType.JSON)
-                        .build(),
-                HttpData.wrap(answer.json()));
+    private ResponseHeaders jsonHeaders(Call call, Topic topic, Seen seen, long builtAtIndex) {
+        long index = Math.max(builtAtIndex, topic.index(seen.catalog()));
+        return headers(HttpStatus.OK, call, topic, seen, index)
+                .contentType(MediaType.JSON)
+                .build();
     }
 
     private CompletableFuture<Seen> read(Call call, Topic topic, Need... needs) {

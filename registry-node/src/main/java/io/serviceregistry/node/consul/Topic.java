@@ -30,6 +30,19 @@ record Topic(Kind kind, String name) {
         return indexOf(own != 0 || kind == Kind.NOTHING ? own : catalog.revision());
     }
 
+    /** About how many instances a response lists. The list of names counts as a small service. */
+    int instances(Catalog catalog) {
+        return switch (kind) {
+            case SERVICE ->
+                catalog.meantBy(name).stream()
+                        .mapToInt(service -> catalog.view().sizeOf(catalog.key(service)))
+                        .sum();
+            case NODE -> catalog.lookups().byNode().of(name).size();
+            case EVERYTHING -> catalog.view().size();
+            case NAMES, NOTHING -> 16;
+        };
+    }
+
     /** Who was told this index or a higher one has the answer that he would get now. Never above {@link #index}. */
     long unchangedSince(Catalog catalog) {
         Catalog.Marks marks = catalog.marks();

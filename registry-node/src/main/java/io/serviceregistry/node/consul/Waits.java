@@ -1,6 +1,7 @@
 package io.serviceregistry.node.consul;
 
 import io.serviceregistry.node.service.AdmissionControl;
+import io.serviceregistry.node.watch.FairShare;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,30 +14,39 @@ final class Waits {
     private record Wait(Topic topic, long index) {}
 
     private final int max;
+    private final FairShare<CompletableFuture<Void>> slots;
     private final Map<Wait, Set<CompletableFuture<Void>>> waiting = new HashMap<>();
-    private int count;
     private long lookedAtRevision = -1;
     private boolean stopped;
 
     Waits(int max) {
         this.max = max;
+        this.slots = new FairShare<>(max, displaced -> displaced.completeExceptionally(full()));
     }
 
     /** Completes when the topic changes after {@code seen}. Whoever has waited enough completes or cancels it himself. */
-    synchronized CompletableFuture<Void> add(Topic topic, long index, Catalog seen) {
-        if (stopped) {
-            throw AdmissionControl.stopping();
-        }
-        if (count == max) {
-            throw new Refusal(429, "As many blocking queries wait at this node as may: " + max);
-        }
+    CompletableFuture<Void> add(String caller, Topic topic, long index, Catalog seen) {
         Wait wait = new Wait(topic, index);
         CompletableFuture<Void> woken = new CompletableFuture<>();
-        waiting.computeIfAbsent(wait, any -> new HashSet<>()).add(woken);
-        count++;
-        lookedAtRevision = Math.min(lookedAtRevision, seen.revision());
-        var unused = woken.whenComplete((done, failure) -> remove(wait, woken));
+        if (!slots.tryAdd(caller, woken)) {
+            throw full();
+        }
+        synchronized (this) {
+            if (stopped) {
+                woken.completeExceptionally(AdmissionControl.stopping());
+            }
+            waiting.computeIfAbsent(wait, any -> new HashSet<>()).add(woken);
+            lookedAtRevision = Math.min(lookedAtRevision, seen.revision());
+        }
+        var unused = woken.whenComplete((done, failure) -> {
+            slots.remove(caller, woken);
+            remove(wait, woken);
+        });
         return woken;
+    }
+
+    private Refusal full() {
+        return new Refusal(429, "As many blocking queries wait at this node as may: " + max);
     }
 
     void wake(Catalog catalog) {
@@ -57,8 +67,8 @@ final class Waits {
         wakeAll();
     }
 
-    synchronized int count() {
-        return count;
+    int count() {
+        return slots.size();
     }
 
     private void end(Wait wait) {
@@ -81,6 +91,5 @@ final class Waits {
 
     private synchronized void remove(Wait wait, CompletableFuture<Void> woken) {
         waiting.computeIfPresent(wait, (any, all) -> all.remove(woken) && all.isEmpty() ? null : all);
-        count--;
     }
 }

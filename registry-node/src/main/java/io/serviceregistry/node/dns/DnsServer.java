@@ -14,6 +14,7 @@ import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.serviceregistry.node.config.DnsConfig;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Entrance;
@@ -35,6 +36,7 @@ public final class DnsServer implements Door {
     private static final int RECEIVE_BYTES = 4 << 20;
 
     private final Listener listener;
+    private final ResponseBudget budget;
     private final Function<EventLoopGroup, MessageHandler> responderOn;
     private @Nullable EventLoopGroup thread;
 
@@ -47,6 +49,7 @@ public final class DnsServer implements Door {
      */
     public DnsServer(
             Listener listener,
+            ResponseBudget budget,
             DnsConfig config,
             String ownHost,
             Discovery discovery,
@@ -56,6 +59,7 @@ public final class DnsServer implements Door {
             Random queryIds,
             Executor background) {
         this.listener = listener;
+        this.budget = budget;
         this.responderOn = own -> new Responder(
                 config,
                 new Zone(config, ownHost, random),
@@ -68,8 +72,9 @@ public final class DnsServer implements Door {
     }
 
     /** Creates the server of a node that waits for its cluster. It responds with SERVFAIL. */
-    public DnsServer(Listener listener, DnsConfig config) {
+    public DnsServer(Listener listener, ResponseBudget budget, DnsConfig config) {
         this.listener = listener;
+        this.budget = budget;
         this.responderOn = own -> new NotReadyHandler(config);
     }
 
@@ -92,7 +97,7 @@ public final class DnsServer implements Door {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel connection) {
-                        TcpQuestions.serve(connection, responder);
+                        TcpQuestions.serve(connection, responder, budget);
                     }
                 }));
     }

@@ -12,6 +12,9 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.serviceregistry.node.connection.Reservation;
+import io.serviceregistry.node.connection.ResponseBudget;
+import io.serviceregistry.node.connection.ResponseBudgetException;
 import io.serviceregistry.node.connection.Seat;
 import io.serviceregistry.node.door.Entrance;
 import java.net.InetAddress;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Answers the questions of one connection, one a turn; those that wait for the leader are overtaken (RFC 7766, 6.2.1.1). Nothing more is
@@ -30,23 +34,30 @@ final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
     /** Each may come to an answer of 64 KiB. */
     private static final int MAX_UNDER_WAY = 16;
 
+    /** Reserved before a question is answered. */
+    private static final int ESTIMATED_BYTES = 16 << 10;
+
     private final SocketChannel connection;
     private final InetAddress sender;
     private final Seat seat;
     private final MessageHandler responder;
+    private final Reservation reservation;
+    private final AtomicInteger unwritten = new AtomicInteger();
     private final Queue<byte[]> questions = new ArrayDeque<>();
     private int underWay;
     private boolean turnIsPlanned;
 
-    private TcpQuestions(SocketChannel connection, MessageHandler responder) {
+    private TcpQuestions(SocketChannel connection, MessageHandler responder, ResponseBudget budget) {
         this.connection = connection;
         this.sender = connection.remoteAddress().getAddress();
         this.seat = Entrance.seatOf(connection);
         this.responder = responder;
+        this.reservation = budget.open(sender.getHostAddress(), this::close);
+        connection.closeFuture().addListener(closed -> reservation.close());
     }
 
-    static void serve(SocketChannel connection, MessageHandler responder) {
-        TcpQuestions questions = new TcpQuestions(connection, responder);
+    static void serve(SocketChannel connection, MessageHandler responder, ResponseBudget budget) {
+        TcpQuestions questions = new TcpQuestions(connection, responder, budget);
         connection
                 .config()
                 .setAutoRead(false)
@@ -103,11 +114,23 @@ final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
             return; // until an answer has gone out
         }
         if (!questions.isEmpty()) {
-            begin(questions.remove());
+            if (reserve()) {
+                begin(questions.remove());
+            }
         } else if (!connection.isInputShutdown()) {
             connection.read();
         } else if (underWay == 0) {
             close();
+        }
+    }
+
+    private boolean reserve() {
+        try {
+            return reservation.tryReserve(
+                    ESTIMATED_BYTES, () -> connection.eventLoop().execute(this::planTurn));
+        } catch (ResponseBudgetException e) {
+            close();
+            return false;
         }
     }
 
@@ -124,13 +147,17 @@ final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     private void send(byte[] answer) {
-        if (!seat.hold(answer.length)) {
-            seat.release(answer.length);
+        unwritten.incrementAndGet();
+        try {
+            reservation.charge(answer.length);
+        } catch (ResponseBudgetException e) {
             close();
             return;
         }
         var unused = connection.writeAndFlush(Unpooled.wrappedBuffer(answer)).addListener(written -> {
-            seat.release(answer.length);
+            if (unwritten.decrementAndGet() == 0) {
+                reservation.drained();
+            }
             if (written.isSuccess()) {
                 underWay--;
                 planTurn();

@@ -2,6 +2,7 @@ package io.serviceregistry.node.door;
 
 import com.google.rpc.Code;
 import io.serviceregistry.node.auth.OverBudgetException;
+import io.serviceregistry.node.connection.ResponseBudgetException;
 import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.node.core.model.Probe;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
@@ -105,7 +106,7 @@ public final class Failures {
                     String.valueOf(tooMany.getMessage()),
                     Map.of("limit", Integer.toString(tooMany.limit())));
         }
-        if (cause instanceof TooManyAnswersException tooMany) {
+        if (cause instanceof ResponseBudgetException tooMany) {
             return new Failure(
                     ErrorReason.ERROR_REASON_OVERLOADED,
                     String.valueOf(tooMany.getMessage()),

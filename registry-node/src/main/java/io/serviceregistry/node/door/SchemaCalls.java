@@ -2,6 +2,7 @@ package io.serviceregistry.node.door;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
+import io.serviceregistry.node.connection.Reservation;
 import io.serviceregistry.node.service.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -19,10 +20,11 @@ public interface SchemaCalls {
      * Calls a method that answers once; completes exceptionally with what {@link Failures} describes. An answer is small until it is asked
      * for as a message, which takes many times as much: whoever does that on a few threads has few of them at a time.
      */
-    CompletableFuture<Supplier<Message>> call(Caller from, MethodDescriptor method, Message request);
+    CompletableFuture<Supplier<Message>> call(
+            Caller from, Reservation reservation, MethodDescriptor method, Message request);
 
     /** Calls a method that answers with a stream. What it throws, and what ends it, is told to the reader. */
-    Stream open(Caller from, MethodDescriptor method, Message request, Reader reader);
+    Stream open(Caller from, Reservation reservation, MethodDescriptor method, Message request, Reader reader);
 
     /** The way from a stream to who reads it. Called by one thread at a time; must not block. */
     interface Reader {

@@ -26,7 +26,7 @@ public final class UntakenBytes extends ChannelInboundHandlerAdapter {
 
     /**
      * For a reset to leave, before which there are some 64 KiB, and what the system wants to be rid of before it takes more: a third of its
-     * buffer of 4 MB at most. No longer than {@link AnswerRoom#SHARE}: whose answers are cut are gone before those in their place are.
+     * buffer of 4 MB at most.
      */
     static final Duration TO_RESET = Duration.ofSeconds(5);
 

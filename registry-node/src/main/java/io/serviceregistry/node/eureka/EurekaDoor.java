@@ -28,7 +28,7 @@ public final class EurekaDoor implements Door {
         this.links = peers.stream()
                 .map(url -> new PeerLink(new EurekaPeer(url), local))
                 .toList();
-        this.lists = Executors.newSingleThreadExecutor(threads); // Fetches bounds its queue
+        this.lists = Executors.newSingleThreadExecutor(threads); // one task for each distinct fetch
         this.turns = Executors.newScheduledThreadPool(links.size(), threads);
     }
 

@@ -19,7 +19,6 @@ import io.serviceregistry.node.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,7 +32,7 @@ final class EurekaRoutes implements HttpRoutes {
     private static final List<String> BASES = List.of("/eureka", "/eureka/v2", "/v2");
     private static final String INSTANCE = "/apps/:app/:id";
 
-    /** Of the heap, for answers that are kept. 10,000 instances are 10 MB without gzip. */
+    /** Of the heap, for the caches from which responses are assembled. */
     private static final int SHARE_OF_ANSWERS = 12;
 
     private final String namespace;
@@ -105,7 +104,7 @@ final class EurekaRoutes implements HttpRoutes {
                 .thenApply(status -> Answers.empty(status).toHttpResponse());
     }
 
-    private CompletableFuture<HttpResponse> fetch(Call call, Kind kind, ScheduledExecutorService timer) {
+    private CompletableFuture<HttpResponse> fetch(ServiceRequestContext ctx, Call call, Kind kind) {
         String name = kind == Kind.INSTANCE
                 ? EurekaMapper.key(namespace, "", call.id()).instanceId()
                 : call.name("vip");
@@ -113,8 +112,8 @@ final class EurekaRoutes implements HttpRoutes {
         return useCases.pastChanges()
                 .namespace(call.caller(), namespace, StoredInstance.LOCAL)
                 .thenCompose(
-                        view -> fetches.answer(question, Format.accepted(call.headers()), call.takesGzip(), view, timer)
-                                .thenApply(answer -> AgeHeader.on(answer.toHttpResponse(), view.from())));
+                        view -> fetches.answer(ctx, question, Format.accepted(call.headers()), call.takesGzip(), view)
+                                .thenApply(answer -> AgeHeader.on(answer, view.from())));
     }
 
     private Lifecycle instance(Call call) {
@@ -127,11 +126,7 @@ final class EurekaRoutes implements HttpRoutes {
     }
 
     private void get(ServerBuilder server, String path, Kind kind) {
-        route(
-                server,
-                HttpMethod.GET,
-                path,
-                (ctx, call) -> fetch(call, kind, ctx.eventLoop().withoutContext()));
+        route(server, HttpMethod.GET, path, (ctx, call) -> fetch(ctx, call, kind));
     }
 
     private static void change(

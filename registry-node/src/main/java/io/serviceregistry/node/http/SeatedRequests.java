@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Refuses the requests of a connection for which there is no room, and more pipelined requests than HTTP/2 would take streams. */
 final class SeatedRequests extends SimpleDecoratingHttpService {
     /** A node that is full is not to be restarted for it, and is to be seen so. */
-    private static final Set<String> ALWAYS = Set.of("/livez", "/readyz", "/health", "/metrics");
+    static final Set<String> ALWAYS = Set.of("/livez", "/readyz", "/health", "/metrics");
 
     private static final AttributeKey<AtomicInteger> PIPELINED =
             AttributeKey.valueOf(SeatedRequests.class, "PIPELINED");

@@ -83,6 +83,11 @@ public enum Metric {
             Kind.SECONDS,
             "How old what this node shows may be: since its last read barrier; not a number before the first"),
 
+    RESPONSE_MEMORY(
+            "registry.response.memory.bytes", Kind.GAUGE, "Memory of responses that are being built or are unread"),
+    RESPONSES_WAITING("registry.responses.waiting", Kind.GAUGE, "Calls that wait for response memory"),
+    RESPONSE_DISCONNECTS(
+            "registry.response.disconnects", Kind.COUNTER, "Slow readers disconnected to free response memory"),
     WATCH_STREAMS("registry.watch.streams", Kind.GAUGE, "Watches that are open"),
     WATCH_LAG("registry.watch.lag.revisions", Kind.GAUGE, "Revisions that the slowest watch is behind"),
     WATCH_RESPONSES("registry.watch.responses", Kind.COUNTER, "Responses sent to watches"),

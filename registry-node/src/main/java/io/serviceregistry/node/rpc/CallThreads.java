@@ -42,6 +42,10 @@ public record CallThreads(Executor renewals, Executor pool) implements ServerCal
         return LOOKUP.equals(method) && !mayBeSigned(headers) && !mayBeCompressed(headers) ? null : pool;
     }
 
+    static boolean isRenewal(String method) {
+        return RENEWALS.contains(method);
+    }
+
     /** By all values, as the credentials are made of all. */
     private static boolean mayBeSigned(Metadata headers) {
         Iterable<String> values = headers.getAll(Callers.AUTHORIZATION);

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AsciiString;
 import io.serviceregistry.node.connection.Seat;
-import io.serviceregistry.node.door.AnswerAllowance;
 import io.serviceregistry.node.door.Entrance;
 import io.serviceregistry.node.door.PacedReading;
 import io.serviceregistry.node.door.UnfinishedRequests;
@@ -26,8 +25,6 @@ final class ClientConnections implements ProtocolNegotiator {
     static final Attributes.Key<UntakenBytes> UNTAKEN = Attributes.Key.create("untaken");
 
     static final Attributes.Key<Seat> SEAT = Attributes.Key.create("seat");
-
-    static final Attributes.Key<AnswerAllowance> ALLOWANCE = Attributes.Key.create("allowance");
 
     private final ProtocolNegotiator next;
     private final Predicate<CharSequence> endless;
@@ -63,12 +60,7 @@ final class ClientConnections implements ProtocolNegotiator {
     private static ProtocolNegotiationEvent with(UntakenBytes untaken, Seat seat, ProtocolNegotiationEvent begun) {
         Attributes known = InternalProtocolNegotiationEvent.getAttributes(begun);
         return InternalProtocolNegotiationEvent.withAttributes(
-                begun,
-                known.toBuilder()
-                        .set(UNTAKEN, untaken)
-                        .set(SEAT, seat)
-                        .set(ALLOWANCE, new AnswerAllowance())
-                        .build());
+                begun, known.toBuilder().set(UNTAKEN, untaken).set(SEAT, seat).build());
     }
 
     @Override

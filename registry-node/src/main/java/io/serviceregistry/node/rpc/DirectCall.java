@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.serviceregistry.node.connection.Reservation;
 import io.serviceregistry.node.door.SchemaCalls;
 import io.serviceregistry.node.service.InvalidFieldException;
 import java.io.IOException;
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One call of a method by another door: what a service sends goes to a reader instead of a connection. */
 final class DirectCall<Q, R> extends ServerCall<Q, R> implements SchemaCalls.Stream {
+    /** How many times larger than its encoding a response is while it is both a message and JSON. */
+    private static final int EXPANSION = 12;
+
+    private final Reservation reservation = BudgetedCalls.reservation();
     private final MethodDescriptor<Q, R> method;
     private final @Nullable Message encoded;
     private final int maxBytes;
@@ -49,6 +54,9 @@ final class DirectCall<Q, R> extends ServerCall<Q, R> implements SchemaCalls.Str
 
     @Override
     public void sendMessage(R message) {
+        if (message instanceof ByteString bytes && bytes.size() <= maxBytes) {
+            reservation.growTo((long) EXPANSION * bytes.size());
+        }
         reader.next(() -> read(message));
     }
 

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
+import io.serviceregistry.node.connection.Reservation;
 import io.serviceregistry.node.door.SchemaCalls;
 import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -54,16 +55,24 @@ public final class DirectCalls implements SchemaCalls {
 
     @Override
     public CompletableFuture<Supplier<Message>> call(
-            Caller from, com.google.protobuf.Descriptors.MethodDescriptor method, Message request) {
+            Caller from,
+            Reservation reservation,
+            com.google.protobuf.Descriptors.MethodDescriptor method,
+            Message request) {
         OneAnswer answer = new OneAnswer();
-        open(from, method, request, answer);
+        open(from, reservation, method, request, answer);
         return answer.future;
     }
 
     @Override
     public Stream open(
-            Caller from, com.google.protobuf.Descriptors.MethodDescriptor method, Message request, Reader reader) {
-        Context calling = Callers.from(from.address(), from.credentials());
+            Caller from,
+            Reservation reservation,
+            com.google.protobuf.Descriptors.MethodDescriptor method,
+            Message request,
+            Reader reader) {
+        Context calling =
+                Callers.from(from.address(), from.credentials()).withValue(BudgetedCalls.RESERVATION, reservation);
         Context before = calling.attach();
         try {
             return open(definition(method), method.getOutputType(), request, reader);

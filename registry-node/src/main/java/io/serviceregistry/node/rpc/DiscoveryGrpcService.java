@@ -8,6 +8,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.config.Cluster;
+import io.serviceregistry.node.connection.Reservation;
 import io.serviceregistry.node.door.EnumPairs;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.HeaderMapper;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The door of {@link Discovery} and {@link Watches}.
@@ -54,6 +56,9 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
 
     /** Instances that are chosen and encoded in about a millisecond. */
     private static final int SMALL_SERVICE = 100;
+
+    /** The estimate for an encoded instance. */
+    private static final int INSTANCE_BYTES = 256;
 
     private final Executor largeAnswers;
     private final Discovery discovery;
@@ -106,21 +111,25 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
     }
 
     private void answer(DiscoverRequest request, StreamObserver<ByteString> observer) {
-        UnaryCall.answer(
+        Reservation reservation = BudgetedCalls.reservation();
+        UnaryCall.respond(
                 observer,
                 Kind.READ,
                 () -> discovery
                         .discover(Callers.current(), RequestMapper.discover(request))
-                        .thenCompose(answer -> encode(answer, request.getWithoutLeaseState())),
-                Function.identity());
+                        .thenCompose(answer -> encode(answer, request.getWithoutLeaseState(), reservation)));
     }
 
     /** This may be the thread of a connection ({@link CallThreads}), where the renewals of others wait. */
-    private CompletableFuture<ByteString> encode(ServiceAnswer answer, boolean withoutLeases) {
-        boolean large = answer.from().view().sizeOf(answer.service()) > SMALL_SERVICE;
-        return large
-                ? CompletableFuture.supplyAsync(() -> response(answer, withoutLeases), largeAnswers)
-                : CompletableFuture.completedFuture(response(answer, withoutLeases));
+    private CompletableFuture<ByteString> encode(ServiceAnswer answer, boolean withoutLeases, Reservation reservation) {
+        int size = answer.from().view().sizeOf(answer.service());
+        int limit = answer.paging().limit();
+        long estimate = (long) INSTANCE_BYTES * (limit == 0 ? size : Math.min(limit, size));
+        Supplier<CompletableFuture<ByteString>> encoded =
+                () -> reservation.build(estimate, () -> response(answer, withoutLeases));
+        return size > SMALL_SERVICE
+                ? CompletableFuture.supplyAsync(encoded, largeAnswers).thenCompose(Function.identity())
+                : encoded.get();
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.serviceregistry.node.config.LimitsConfig;
-import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.door.CurrentContext;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.GrpcPort;
@@ -35,7 +35,7 @@ public final class GrpcServer implements Door {
     /**
      * A server that does not listen yet.
      *
-     * @param answers for what callers have not taken yet
+     * @param budget the memory for responses
      * @param threads where calls of clients begin; they must not be held up by a blocking call
      */
     public GrpcServer(
@@ -43,7 +43,7 @@ public final class GrpcServer implements Door {
             List<BindableService> api,
             LimitsConfig limits,
             AdmissionControl admission,
-            AnswerRoom answers,
+            ResponseBudget budget,
             CallThreads threads) {
         this.listener = listener;
         services.add(HealthStatusManager.SERVICE_NAME_ALL_SERVICES);
@@ -59,12 +59,12 @@ public final class GrpcServer implements Door {
             builder.addService(ServerInterceptors.intercept(service, new UnseatedCalls()));
             services.add(service.bindService().getServiceDescriptor().getName());
         }
-        RoomForAnswers room = new RoomForAnswers(answers);
+        BudgetedCalls budgeted = new BudgetedCalls(budget);
         RoomForMessages messages = new RoomForMessages();
         EndingStreams streams = new EndingStreams(admission);
-        this.server = builder.addStreamTracerFactory(room)
+        this.server = builder.addStreamTracerFactory(budgeted)
                 .addStreamTracerFactory(messages)
-                .intercept(room)
+                .intercept(budgeted)
                 .intercept(new Callers(listener.proxies()))
                 .intercept(messages)
                 .addService(ServerInterceptors.intercept(health.getHealthService(), streams))

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * not read either. What keeps a request from being renewed is said in its answer, and the stream goes on; a request that
  * breaks the rules ends the stream, after the answers before it, and so does the node when it stops.
  *
- * <p>An answer is sent when it is done, also to a caller who does not read. As bytes it counts in the room for answers
- * ({@link StreamedAnswers}); as objects here it would take several times as much, and count nowhere.
+ * <p>An answer is sent when it is done, also to a caller who does not read. As bytes it counts in the response budget
+ * ({@link BudgetedCalls}); as objects here it would take several times as much, and count nowhere.
  *
  * <p>Requests arrive on the call's thread, outcomes on others; the lock keeps the order of the answers.
  */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Flow control has let go of them by then, and each stream of renewals asks for 64: while the threads are behind, it could leave 64 MiB in
  * their queue. A call whose messages find no room is cut.
  *
- * <p>To be added to a server as both, interceptor and tracer; as tracer after {@link RoomForAnswers}.
+ * <p>To be added to a server as both, interceptor and tracer; as tracer after {@link BudgetedCalls}.
  */
 final class RoomForMessages extends ServerStreamTracer.Factory implements ServerInterceptor {
     /** So much of a call needs no room, and ordinary renewals go on while others have filled it. */
@@ -82,7 +82,7 @@ final class RoomForMessages extends ServerStreamTracer.Factory implements Server
 
         @Override
         public Context filterContext(Context context) {
-            call = RoomForAnswers.CALL.get(context);
+            call = BudgetedCalls.CALL.get(context);
             return context.withValue(WAITING, this);
         }
 

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.serviceregistry.node.connection.Reservation;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.service.WatchQuery;
 import io.serviceregistry.node.service.Watches;
@@ -11,14 +12,9 @@ import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
 import io.serviceregistry.proto.v1.WatchRequest;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The stream of one watch. What the caller does not read fills gRPC's buffer of the call, {@link #READY_BYTES}, and one response beyond; the
- * rest waits in the change log. Thread-safe.
- */
+/** The stream of one watch. A slow reader holds one response in gRPC's buffers; the rest waits in the change log. Thread-safe. */
 final class WatchStream implements WatchOutlet {
-    /** In place of gRPC's 32 KiB, which the thousand calls of a connection may each leave untaken. */
-    private static final int READY_BYTES = 8 << 10;
-
+    private final Reservation reservation = BudgetedCalls.reservation();
     private final ServerCallStreamObserver<EncodedWatchResponse> caller;
     private final WatchMapper mapper;
     private final WatchQuery query;
@@ -39,7 +35,6 @@ final class WatchStream implements WatchOutlet {
             WatchMapper mapper) {
         try {
             WatchStream stream = new WatchStream(caller, mapper, RequestMapper.watch(request));
-            caller.setOnReadyThreshold(READY_BYTES);
             caller.setOnReadyHandler(stream::wake);
             caller.setOnCancelHandler(stream::cancel);
             var unused = watches.watch(Callers.starting(), stream.query, stream).whenComplete((begun, failure) -> {
@@ -95,6 +90,11 @@ final class WatchStream implements WatchOutlet {
     @Override
     public boolean isReady() {
         return caller.isReady();
+    }
+
+    @Override
+    public boolean tryReserve(long bytes, Runnable onGrant) {
+        return reservation.tryReservePart(bytes, onGrant);
     }
 
     @Override

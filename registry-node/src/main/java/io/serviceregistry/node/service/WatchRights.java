@@ -53,6 +53,14 @@ final class WatchRights implements WatchPermit {
                 : asked;
     }
 
+    /** The watch has passed authorization, so a name is proved. */
+    @Override
+    public String caller() {
+        return pass.identity().isAnonymous()
+                ? pass.caller().address()
+                : pass.identity().toString();
+    }
+
     @Override
     public long unchangedSince() {
         return isOfANamespace() ? grantedAtRevision : 0;

@@ -18,6 +18,19 @@ final class InstanceSize {
 
     private InstanceSize() {}
 
+    /** An estimate for a content that is about to be encoded. */
+    static long of(WatchContent content, WatchFilter filter) {
+        if (content instanceof WatchContent.Snapshot snapshot) {
+            return snapshot.instances().stream().mapToLong(InstanceSize::of).sum();
+        }
+        if (content instanceof WatchContent.Changes changes) {
+            return changes.events().stream().mapToLong(InstanceSize::ofEvent).sum();
+        }
+        return content instanceof WatchContent.Synced
+                ? (long) FIXED_BYTES * filter.services().size()
+                : 0;
+    }
+
     /** An event without an instance still has its key. */
     static int ofEvent(WatchEvent event) {
         return Math.max(FIXED_BYTES, of(event.instance()));

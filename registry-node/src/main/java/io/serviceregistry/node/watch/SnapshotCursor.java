@@ -21,7 +21,7 @@ final class SnapshotCursor {
     private String lastService = "";
 
     SnapshotCursor(CatalogView view, WatchFilter filter, StepLimits limits) {
-        this.view = view;
+        this.view = view.catalogOnly();
         this.filter = filter;
         this.limits = limits;
         this.services = filter.services().isEmpty() ? page() : named();
@@ -59,7 +59,7 @@ final class SnapshotCursor {
             }
             Service service = services.next();
             lastService = service.key().service();
-            instances = view.views(service).iterator();
+            instances = view.iterate(service);
         }
         return true;
     }

@@ -14,11 +14,19 @@ public record StepLimits(int coalesceBeyond, int maxEvents, long maxBytes) {
      */
     static final StepLimits DEFAULT = new StepLimits(1_000, 500, 256 << 10);
 
-    /**
-     * A door keeps a copy of the last part for each reader who does not read, outside every room, and a connection may have a thousand
-     * of them. Small parts bound that without making any watch wait for another one.
-     */
+    /** A slow reader holds its last part in the response budget. Small parts let thousands of them fit. */
     private static final int MAX_PART_BYTES = 8 << 10;
+
+    /** A slow reader also holds the events of its step, about 50 bytes each. This bounds their sum over all watches. */
+    private static final int MAX_EVENTS_OF_ALL = 250_000;
+
+    private static final int MIN_EVENTS = 25;
+
+    /** These limits, with smaller steps if very many watches are open. */
+    StepLimits sharedBy(int watches) {
+        int share = Math.max(MIN_EVENTS, MAX_EVENTS_OF_ALL / Math.max(1, watches));
+        return share < maxEvents ? new StepLimits(coalesceBeyond, share, maxBytes) : this;
+    }
 
     /** Of one content, roughly, and exceeded by one instance at most. */
     long partBytes() {

@@ -44,9 +44,8 @@ public final class Subscription {
     private final WatchFilter filter;
     private final WatchPermit permit;
     private final WatchOutlet outlet;
-    private final StepLimits limits;
+    private final Supplier<StepLimits> limits;
     private final ChangeLog log;
-    private final ChangeReader reader;
     private final Supplier<CatalogView> current;
     private final Executor executor;
     private final WatchCounts counts;
@@ -68,6 +67,9 @@ public final class Subscription {
     private @Nullable SnapshotCursor snapshot;
     private @Nullable ChangeCursor changes;
 
+    /** A content that waits for memory. It is sent before anything else. */
+    private @Nullable WatchContent unsent;
+
     /** A state that takes the place of what the reader has. */
     private record Replacement(CatalogView view, Resync.Reason reason) {}
 
@@ -85,7 +87,7 @@ public final class Subscription {
             WatchOutlet outlet,
             long position,
             @Nullable CatalogView snapshot,
-            StepLimits limits,
+            Supplier<StepLimits> limits,
             ChangeLog log,
             Supplier<CatalogView> current,
             Executor executor,
@@ -96,13 +98,12 @@ public final class Subscription {
         this.outlet = outlet;
         this.limits = limits;
         this.log = log;
-        this.reader = new ChangeReader(log, filter, limits);
         this.current = current;
         this.executor = executor;
         this.counts = counts;
         this.onEnd = onEnd;
         this.position = position;
-        this.snapshot = snapshot == null ? null : new SnapshotCursor(snapshot, filter, limits);
+        this.snapshot = snapshot == null ? null : new SnapshotCursor(snapshot, filter, limits.get());
     }
 
     WatchFilter filter() {
@@ -148,6 +149,10 @@ public final class Subscription {
     void end(RuntimeException cause) {
         ending = cause;
         wake();
+    }
+
+    boolean isEnded() {
+        return ended.get();
     }
 
     /** Its reader is gone; nothing is sent any more. */
@@ -197,6 +202,11 @@ public final class Subscription {
         if (cause != null) {
             finish(cause);
             return false;
+        }
+        WatchContent waiting = unsent;
+        if (waiting != null) {
+            send(waiting);
+            return unsent == null;
         }
         boolean ready = outlet.isReady();
         if (pending.isBefore(log.first()) && position + 1 < log.first()) {
@@ -253,6 +263,10 @@ public final class Subscription {
             finish(end.get());
             return;
         }
+        unsent = outlet.tryReserve(InstanceSize.of(content, filter), this::wake) ? null : content;
+        if (unsent != null) {
+            return;
+        }
         silentTicks.set(0);
         counts.countSent();
         outlet.send(content);
@@ -260,7 +274,7 @@ public final class Subscription {
 
     private void restart(Replacement next) {
         changes = null;
-        snapshot = new SnapshotCursor(next.view(), filter, limits);
+        snapshot = new SnapshotCursor(next.view(), filter, limits.get());
         position = next.view().image().revision();
         counts.countResync(next.reason());
         send(new Resync(next.reason()));
@@ -281,7 +295,7 @@ public final class Subscription {
         if (from > log.last()) {
             return true; // it was sent together with an earlier one
         }
-        Optional<ChangeReader.Step> found = reader.next(from);
+        Optional<ChangeReader.Step> found = new ChangeReader(log, filter, limits.get()).next(from);
         if (found.isEmpty()) {
             pending.mark(from); // let go of in this very moment
             return true;
@@ -293,7 +307,7 @@ public final class Subscription {
         long before = position;
         position = step.toRevision();
         if (step.events().hasNext()) {
-            changes = new ChangeCursor(before, step, limits);
+            changes = new ChangeCursor(before, step, limits.get());
         }
         return true;
     }
@@ -319,6 +333,7 @@ public final class Subscription {
             // The call of a reader that is stalled lives on, and must hold on to no old state.
             snapshot = null;
             changes = null;
+            unsent = null;
             replacement = null;
             if (cause instanceof WatchTooSlowException) {
                 counts.countCut();

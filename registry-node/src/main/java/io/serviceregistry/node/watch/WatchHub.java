@@ -6,7 +6,6 @@ import io.serviceregistry.node.watch.WatchContent.Resync.Reason;
 import io.serviceregistry.node.watch.WatchStart.Resume;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,7 @@ public final class WatchHub {
     private final Supplier<CatalogView> current;
     private final Executor thread;
     private final Executor pool;
-    private final AtomicInteger open = new AtomicInteger();
+    private final FairShare<Subscription> open;
     private final Subscriptions subscriptions = new Subscriptions();
     private final WatchCounts counts = new WatchCounts();
     private volatile long worstLag;
@@ -45,6 +44,8 @@ public final class WatchHub {
         this.current = current;
         this.thread = thread;
         this.pool = pool;
+        this.open = new FairShare<>(
+                limits.maxWatches(), displaced -> displaced.end(new TooManyWatchesException(limits.maxWatches())));
     }
 
     /** Commands changed the catalog, in this order, and the state with it is published. */
@@ -100,13 +101,10 @@ public final class WatchHub {
     /**
      * Begins a watch.
      *
-     * @throws TooManyWatchesException when as many are open as may be
+     * @throws TooManyWatchesException if the limit is reached and the caller has its fair share
      */
     public Subscription watch(WatchStart start, WatchFilter filter, WatchOutlet outlet) {
-        if (open.incrementAndGet() > limits.maxWatches()) {
-            open.decrementAndGet();
-            throw new TooManyWatchesException(limits.maxWatches());
-        }
+        String caller = start.permit().caller();
         long position =
                 start.resume().map(Resume::revision).orElse(start.view().image().revision());
         Subscription subscription = new Subscription(
@@ -115,12 +113,15 @@ public final class WatchHub {
                 outlet,
                 position,
                 start.resume().isPresent() ? null : start.view(),
-                limits.step(),
+                () -> limits.step().sharedBy(open.size()),
                 log,
                 current,
                 pool,
                 counts,
-                this::onEnd);
+                done -> onEnd(caller, done));
+        if (!open.tryAdd(caller, subscription)) {
+            throw new TooManyWatchesException(limits.maxWatches());
+        }
         thread.execute(() -> begin(subscription, start));
         return subscription;
     }
@@ -130,6 +131,9 @@ public final class WatchHub {
         if (cause != null) {
             subscription.end(cause);
             return;
+        }
+        if (subscription.isEnded()) {
+            return; // displaced before it began
         }
         subscriptions.add(subscription);
         Resume resume = start.resume().orElse(null);
@@ -178,7 +182,7 @@ public final class WatchHub {
 
     /** How many watches are open. */
     public int open() {
-        return open.get();
+        return open.size();
     }
 
     /** By how many revisions the reader that is furthest behind was behind at the last tick. */
@@ -191,8 +195,8 @@ public final class WatchHub {
         return counts;
     }
 
-    private void onEnd(Subscription subscription) {
-        open.decrementAndGet();
+    private void onEnd(String caller, Subscription subscription) {
+        open.remove(caller, subscription);
         thread.execute(() -> subscriptions.remove(subscription));
     }
 }

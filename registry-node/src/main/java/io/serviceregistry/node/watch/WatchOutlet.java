@@ -13,6 +13,11 @@ public interface WatchOutlet {
      */
     boolean isReady();
 
+    /** Reserves memory for the next content. If it returns false, {@code onGrant} runs when it is worth trying again. */
+    default boolean tryReserve(long bytes, Runnable onGrant) {
+        return true;
+    }
+
     /** Sends. */
     void send(WatchContent content);
 

@@ -19,7 +19,6 @@ import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.http.BrowserRules;
 import io.serviceregistry.node.http.HttpDoor;
-import io.serviceregistry.node.http.PacedAnswers;
 import io.serviceregistry.node.rpc.TestedDoor;
 import io.serviceregistry.node.testkit.Plaintext;
 import java.io.IOException;
@@ -61,9 +60,8 @@ final class Agent implements AutoCloseable {
                         node.clock,
                         name -> Executors.defaultThreadFactory(),
                         new Random(1)));
-        http = HttpDoor.open(any -> server -> {
+        http = HttpDoor.open(node.answers, any -> server -> {
             new BrowserRules(TestedDoor.CLUSTER, Plaintext.TLS.mode()).addTo(server);
-            new PacedAnswers(node.answers).addTo(server);
             door.routes().addTo(server);
         });
         node.operate(new RaiseFeatureLevel(1, FeatureLevel.PROBES));

@@ -3,18 +3,21 @@ package io.serviceregistry.node.consul;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.connection.Reservation;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -159,20 +162,26 @@ class QueriesTest {
     }
 
     @Test
-    void oneAnswerServesAllWhoHaveSeenLessAndOneTooLargeIsMadeOnce() {
-        Answers answers = new Answers(Runnable::run, 1_000);
-        AtomicInteger made = new AtomicInteger();
-        for (int seen = 1; seen <= 9; seen++) {
-            assertThat(answers.shared("small", seen, () -> rows(1, made))).isCompleted();
-            assertThat(answers.shared("large", seen, () -> rows(1_000, made))).isCompletedExceptionally();
+    void blockingQueriesWaitForMemoryAndShareOneResponse() {
+        for (int i = 0; i < 150; i++) {
+            agent.add(Agent.foreign("web", "p" + i));
         }
-        assertThat(made).hasValue(2);
-    }
+        long index = agent.index("health/service/web");
+        var all = Stream.generate(() -> agent.begin("GET health/service/web?index=" + index))
+                .limit(Agent.MAX_WAITING)
+                .toList();
+        agent.awaitWaiting(Agent.MAX_WAITING);
+        ResponseBudget budget = agent.node.answers;
+        Reservation buffers = ResponseBudgets.fillStreams(budget);
+        long before = budget.usedBytes();
 
-    private static Answers.Made rows(int count, AtomicInteger made) {
-        made.incrementAndGet();
-        return new Answers.Made(
-                9, new Answers.Rows(Stream.generate(Shapes::object).limit(count)));
+        agent.add(Agent.foreign("web", "last"));
+
+        await().untilAsserted(() -> assertThat(budget.waiting()).isEqualTo(Agent.MAX_WAITING));
+        long held = budget.usedBytes() - before;
+        buffers.close();
+        assertThat(all).allSatisfy(each -> assertThat(each.join().body()).contains("\"last\""));
+        assertThat(held).isLessThan(2L * all.get(0).join().body().length());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.serviceregistry.node.dns.Messages.Answer;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.door.PortInUseException;
 import io.serviceregistry.node.testkit.Plaintext;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -164,7 +165,16 @@ class DnsServerTest {
                 Plaintext.TLS,
                 Rooms.of(limits, limits, clock).clients());
         DnsServer server = new DnsServer(
-                listener, zone.config, "n1", zone.discovery, zone, clock, new Random(1), new Random(2), Runnable::run);
+                listener,
+                ResponseBudgets.ample(),
+                zone.config,
+                "n1",
+                zone.discovery,
+                zone,
+                clock,
+                new Random(1),
+                new Random(2),
+                Runnable::run);
         servers.add(server);
         server.start();
     }

@@ -2,9 +2,11 @@ package io.serviceregistry.node.eureka;
 
 import static io.serviceregistry.node.eureka.TestedEureka.spec;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.linecorp.armeria.common.AggregatedHttpResponse;
+import io.serviceregistry.node.connection.Reservation;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.model.Endpoint;
@@ -14,16 +16,13 @@ import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.eureka.EurekaClient.Answer;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.Gates;
-import io.serviceregistry.node.testkit.ManualClock;
-import io.serviceregistry.node.testkit.ManualScheduler;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import io.serviceregistry.node.testkit.Seeds;
 import java.io.StringReader;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -44,7 +43,6 @@ class FetchesTest {
     private final TestedEureka door = new TestedEureka();
 
     private final EurekaClient client = door.client;
-    private final ManualClock clock = new ManualClock();
 
     @Test
     void everyBasePathServesWithAnySlashes() {
@@ -200,47 +198,19 @@ class FetchesTest {
     }
 
     @Test
-    void readersThatWaitTogetherShareTheNewestAnswer() {
-        Queue<Runnable> thread = new ArrayDeque<>();
-        Fetches fetches = new Fetches(thread::add, 1 << 20);
-        var first = fetch(fetches, "orders");
-        door.register(spec("orders/a"));
-        var second = fetch(fetches, "orders");
-        thread.remove().run();
-        assertThat(second.join().contentUtf8()).contains("ORDERS");
-        assertThat(fetch(fetches, "orders").getNow(null)).isSameAs(first.join()).isSameAs(second.join());
-        assertThat(thread).isEmpty();
-    }
+    void aFetchThatWaitsTooLongForMemoryIsSentToAnotherNode() {
+        IntStream.range(0, 200).forEach(i -> door.register(spec("orders/" + i)));
+        EurekaClient plain = client.with("accept-encoding", "identity");
+        Reservation others = ResponseBudgets.fillLarge(door.node.answers);
+        var late = CompletableFuture.supplyAsync(() -> plain.get("/apps"));
+        await().untilAsserted(() -> assertThat(door.node.answers.waiting()).isOne());
 
-    @Test
-    void aReaderThatWaitsTooLongIsSentOnAndCostsNothingMore() {
-        Queue<Runnable> thread = new ArrayDeque<>();
-        Fetches fetches = new Fetches(thread::add, 1 << 20);
-        door.register(spec("orders/a"));
-        var late = List.of(fetch(fetches, "orders"), fetch(fetches, "billing"));
-        clock.advance(Fetches.MAX_WAIT);
-        late.forEach(each -> assertThat(each)
-                .isCompletedWithValueMatching(answer -> answer.status().code() == 503));
+        door.node.clock.jump(ResponseBudget.MAX_WAIT);
+        door.node.answers.tick();
 
-        var again = fetch(fetches, "orders");
-        assertThat(thread).hasSize(2);
-        thread.forEach(Runnable::run);
-        assertThat(again).isCompletedWithValueMatching(answer -> answer.status().code() == 200);
-        assertThat(fetch(fetches, "billing")).as("was never made").isNotDone();
-    }
-
-    @Test
-    void sizeAndNumberOfAnswersAreBounded() {
-        Queue<Runnable> thread = new ArrayDeque<>();
-        Fetches fetches = new Fetches(thread::add, 100);
-        door.register(spec("orders/a"));
-        var large = fetch(fetches, "orders");
-        for (int i = 1; i < Fetches.MAX_WAITING; i++) {
-            assertThat(fetch(fetches, "app" + i)).isNotDone();
-        }
-        assertThat(fetch(fetches, "more").join().status().code()).isEqualTo(503);
-        thread.remove().run();
-        assertThat(large.join().contentUtf8()).contains("more than 100 bytes");
+        assertThat(late.join().status()).isEqualTo(503);
+        others.close();
+        assertThat(plain.get("/apps").all("instanceId")).hasSize(200);
     }
 
     @Test
@@ -255,15 +225,6 @@ class FetchesTest {
                 .filteredOn(part -> !before.contains(part))
                 .as("beginning, run and end")
                 .hasSize(3);
-    }
-
-    private CompletableFuture<AggregatedHttpResponse> fetch(Fetches fetches, String app) {
-        return fetches.answer(
-                new Question(Question.Kind.APP, app, ""),
-                Format.JSON,
-                false,
-                door.local.view(),
-                new ManualScheduler(clock));
     }
 
     private static Map<String, JsonNode> byName(Answer answer) {

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.door.CallObserver;
+import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.http.HttpServer;
 import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.rpc.TestedDoor;
@@ -38,7 +39,9 @@ final class TestedEureka implements AutoCloseable {
             local = new LocalSide("local", "default", node.useCases, leadingTerm::get, node.clock);
             server = new HttpServer(
                     TestedDoor.loopback("eureka.port", 0),
-                    List.of(new EurekaRoutes(local, errand -> tellPeers.accept(errand), Runnable::run, lists)),
+                    List.of(
+                            new BudgetedResponses(node.answers),
+                            new EurekaRoutes(local, errand -> tellPeers.accept(errand), Runnable::run, lists)),
                     TestedDoor.LIMITS,
                     CallObserver.NONE);
             server.start();

@@ -4,9 +4,10 @@ import static io.serviceregistry.node.door.FrozenReader.ANSWER_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.door.FrozenReader;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -14,21 +15,21 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Readers who ask for much by HTTP and freeze: not even the end of their requests is taken. */
 class FrozenReadersIntegrationTest {
     private final ManualClock clock = new ManualClock();
-    private final AnswerRoom room = new AnswerRoom(2 * ANSWER_BYTES, clock);
+    private final ResponseBudget budget = ResponseBudgets.of(4 * ANSWER_BYTES, clock);
 
     @RegisterExtension
-    private final PacedHttpServer server = new PacedHttpServer(room, "/large", ANSWER_BYTES);
+    private final PacedHttpServer server = new PacedHttpServer(budget, "/large", ANSWER_BYTES);
 
     @Test
     void theyDoNotKeepTheirAnswers() throws Exception {
         try (FrozenReader byHttp1 = FrozenReader.ofHttp1(server.port(), "/large");
                 FrozenReader byHttp2 = FrozenReader.ofHttp2(server.port(), "/large")) {
             await().pollDelay(FrozenReader.TO_FREEZE)
-                    .untilAsserted(() -> assertThat(room.taken()).isEqualTo(2 * ANSWER_BYTES));
-            clock.advance(Duration.ofMinutes(1));
-            room.tick();
+                    .untilAsserted(() -> assertThat(budget.usedBytes()).isEqualTo(2 * ANSWER_BYTES));
+            clock.advance(ResponseBudget.MAX_STALL);
+            budget.tick();
             await().atMost(Duration.ofSeconds(20))
-                    .untilAsserted(() -> assertThat(room.taken()).isZero());
+                    .untilAsserted(() -> assertThat(budget.usedBytes()).isZero());
         }
     }
 }

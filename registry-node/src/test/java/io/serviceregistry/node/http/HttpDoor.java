@@ -3,6 +3,7 @@ package io.serviceregistry.node.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.node.config.LimitsConfig;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.door.Listener;
@@ -20,6 +21,7 @@ import io.serviceregistry.node.service.Submissions;
 import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.testkit.Plaintext;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import io.serviceregistry.node.tls.TlsStatus;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,7 +58,7 @@ public final class HttpDoor implements AutoCloseable {
 
     private final AdmissionControl admission = Gates.open(readiness);
 
-    private HttpDoor(Function<HttpDoor, HttpRoutes> routes) throws Exception {
+    private HttpDoor(ResponseBudget budget, Function<HttpDoor, HttpRoutes> routes) throws Exception {
         barrier.complete(log.views().current());
         server = new HttpServer(
                 new Listener(
@@ -64,7 +66,7 @@ public final class HttpDoor implements AutoCloseable {
                         new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0),
                         Plaintext.TLS,
                         Plaintext.rooms().clients()),
-                List.of(routes.apply(this)),
+                List.of(new BudgetedResponses(budget), routes.apply(this)),
                 LIMITS,
                 CallObserver.NONE);
         server.start();
@@ -72,7 +74,11 @@ public final class HttpDoor implements AutoCloseable {
 
     /** Opens a door with routes that a test makes of the use cases below. */
     public static HttpDoor open(Function<HttpDoor, HttpRoutes> routes) throws Exception {
-        return new HttpDoor(routes);
+        return open(ResponseBudgets.ample(), routes);
+    }
+
+    public static HttpDoor open(ResponseBudget budget, Function<HttpDoor, HttpRoutes> routes) throws Exception {
+        return new HttpDoor(budget, routes);
     }
 
     public Registrations registrations() {

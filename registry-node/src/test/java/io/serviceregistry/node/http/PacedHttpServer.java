@@ -4,7 +4,7 @@ import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
-import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.rpc.TestedDoor;
 import java.time.Duration;
@@ -13,15 +13,15 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** An HTTP server on loopback for the time of one test. It has one path, whose answers count in the test's room. */
+/** An HTTP server on loopback for the time of one test. It has one path, whose answers count in the test's budget. */
 final class PacedHttpServer implements BeforeEachCallback, AfterEachCallback {
     private final HttpServer server;
 
-    PacedHttpServer(AnswerRoom room, String path, int answerBytes) {
+    PacedHttpServer(ResponseBudget budget, String path, int answerBytes) {
         server = new HttpServer(
                 TestedDoor.loopback("cluster.members[0].http", 0),
                 List.of(
-                        new PacedAnswers(room),
+                        new BudgetedResponses(budget),
                         builder -> builder.service(
                                 path,
                                 (ctx, request) -> HttpResponse.of(

@@ -13,9 +13,10 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
-import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.door.FrozenReader;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -30,7 +31,7 @@ class FrozenCallersIntegrationTest {
             .build();
 
     private final ManualClock clock = new ManualClock();
-    private final AnswerRoom room = new AnswerRoom(2 * ANSWER_BYTES, clock);
+    private final ResponseBudget budget = ResponseBudgets.of(2 * ANSWER_BYTES, clock);
     private final BindableService answers = () -> ServerServiceDefinition.builder("test.Answers")
             .addMethod(LARGE, ServerCalls.asyncUnaryCall((request, caller) -> {
                 caller.onNext(BytesValue.of(ByteString.copyFrom(new byte[ANSWER_BYTES])));
@@ -39,17 +40,17 @@ class FrozenCallersIntegrationTest {
             .build();
 
     @RegisterExtension
-    private final PacedGrpcServer server = new PacedGrpcServer(room, answers);
+    private final PacedGrpcServer server = new PacedGrpcServer(budget, answers);
 
     @Test
     void theyDoNotKeepTheirAnswers() throws Exception {
         try (FrozenReader caller = FrozenReader.ofGrpc(server.port(), LARGE.getFullMethodName())) {
             await().pollDelay(FrozenReader.TO_FREEZE)
-                    .untilAsserted(() -> assertThat(room.taken()).isGreaterThan(ANSWER_BYTES));
-            clock.advance(Duration.ofMinutes(1));
-            room.tick();
+                    .untilAsserted(() -> assertThat(budget.usedBytes()).isGreaterThan(ANSWER_BYTES));
+            clock.advance(ResponseBudget.MAX_STALL);
+            budget.tick();
             await().atMost(Duration.ofSeconds(20))
-                    .untilAsserted(() -> assertThat(room.taken()).isZero());
+                    .untilAsserted(() -> assertThat(budget.usedBytes()).isZero());
         }
     }
 }

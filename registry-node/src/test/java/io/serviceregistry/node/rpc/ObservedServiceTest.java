@@ -6,9 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
@@ -45,6 +50,15 @@ class ObservedServiceTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor();
         door.services.forEach(service -> builder.addService(new ObservedService(service, this::operation, clock)));
+        builder.intercept(new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                Context withReservation =
+                        Context.current().withValue(BudgetedCalls.RESERVATION, door.answers.open("test", () -> {}));
+                return Contexts.interceptCall(withReservation, call, headers, next);
+            }
+        });
         server = builder.build().start();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
                 .usePlaintext()

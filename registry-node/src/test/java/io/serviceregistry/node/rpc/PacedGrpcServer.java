@@ -1,7 +1,7 @@
 package io.serviceregistry.node.rpc;
 
 import io.grpc.BindableService;
-import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
@@ -10,17 +10,17 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A gRPC server on loopback for the time of one test. It has one service, whose answers count in the test's room. */
+/** A gRPC server on loopback for the time of one test. It has one service, whose answers count in the test's budget. */
 final class PacedGrpcServer implements BeforeEachCallback, AfterEachCallback {
     private final GrpcServer server;
 
-    PacedGrpcServer(AnswerRoom room, BindableService service) {
+    PacedGrpcServer(ResponseBudget budget, BindableService service) {
         server = new GrpcServer(
                 TestedDoor.loopback("cluster.members[0].grpc", 0),
                 List.of(service),
                 TestedDoor.LIMITS,
                 Gates.open(new ManualReadiness()),
-                room,
+                budget,
                 new CallThreads(Runnable::run, Runnable::run));
     }
 

@@ -19,11 +19,12 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.FrozenReader;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,19 +39,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @SuppressWarnings("NullAway.Init") // set before each test
 class SmallAnswersTest {
     private static final Duration LONG = Duration.ofSeconds(30);
-    private static final int ROOM_BYTES = 8 << 20;
+    private static final int BUDGET_BYTES = 8 << 20;
     private static final int CALLS = 60;
     private static final Int32Value EMPTY = Int32Value.getDefaultInstance();
     private static final BytesValue SMALL = BytesValue.of(ByteString.copyFrom(new byte[60_000]));
 
-    /** So many of these answers fit into a mebibyte. */
-    private static final int ALLOWED = 17;
+    /** So many of these fit into the guaranteed eighth of the budget and its overdraft of a quarter. */
+    private static final int ALLOWED = 52;
 
     private static final MethodDescriptor<Int32Value, BytesValue> WRITE = method("Write", MethodType.UNARY);
     private static final MethodDescriptor<Int32Value, BytesValue> TALK = method("Talk", MethodType.BIDI_STREAMING);
 
     private final ManualClock clock = new ManualClock();
-    private final AnswerRoom room = new AnswerRoom(ROOM_BYTES, clock);
+    private final ResponseBudget budget = ResponseBudgets.of(BUDGET_BYTES, clock);
     private final AtomicInteger answered = new AtomicInteger();
     private final BindableService answers = () -> ServerServiceDefinition.builder("test.Answers")
             .addMethod(WRITE, ServerCalls.asyncUnaryCall(this::write))
@@ -58,7 +59,7 @@ class SmallAnswersTest {
             .build();
 
     @RegisterExtension
-    private final PacedGrpcServer server = new PacedGrpcServer(room, answers);
+    private final PacedGrpcServer server = new PacedGrpcServer(budget, answers);
 
     private ManagedChannel channel;
 
@@ -73,18 +74,18 @@ class SmallAnswersTest {
     }
 
     @Test
-    void beyondTheAllowanceUntakenOnesHavePlacesAndAreCut() throws Exception {
-        havePlacesAndAreCut(WRITE);
+    void unreadOnesAreCountedAndDisconnected() throws Exception {
+        areCountedAndDisconnected(WRITE);
     }
 
     @Test
-    void theStreamsOfAConnectionShareItsAllowance() throws Exception {
-        havePlacesAndAreCut(TALK);
+    void thoseOfStreamsAreCountedAndDisconnected() throws Exception {
+        areCountedAndDisconnected(TALK);
     }
 
     @Test
-    void whoTakesThemGetsThemWhileOthersHaveFilledTheRoom() throws Exception {
-        room.take(ROOM_BYTES, () -> {});
+    void theyAreSentWhileLargeResponsesFillTheBudget() throws Exception {
+        ResponseBudgets.fillLarge(budget);
         Talk<Int32Value, BytesValue> stream = new Talk<>(channel, TALK, CallOptions.DEFAULT);
 
         for (int i = 0; i < CALLS; i++) {
@@ -94,8 +95,8 @@ class SmallAnswersTest {
     }
 
     @Test
-    void aBurstOfThemInAStreamNeedsNoRoom() throws Exception {
-        room.take(ROOM_BYTES, () -> {});
+    void aBurstOfThemInAStreamDoesNotWait() throws Exception {
+        ResponseBudgets.fillLarge(budget);
 
         Talk<Int32Value, BytesValue> stream = new Talk<>(channel, TALK, CallOptions.DEFAULT).say(EMPTY, 10);
         awaitAnswered(10);
@@ -106,8 +107,8 @@ class SmallAnswersTest {
     }
 
     @Test
-    void withoutAllowanceAndRoomTinyOnesGoAndAWriteIsNotCalledUnapplied() {
-        room.take(ROOM_BYTES, () -> {});
+    void beyondTheOverdraftTinyOnesGoAndAWriteIsNotCalledUnapplied() {
+        ResponseBudgets.fillLarge(budget);
         leaveUntaken(WRITE, ALLOWED);
 
         Throwable refused = catchThrowable(() -> call(EMPTY));
@@ -119,8 +120,8 @@ class SmallAnswersTest {
     }
 
     @Test
-    void cancelledCallsAndStreamsGiveTheAllowanceBack() {
-        room.take(ROOM_BYTES, () -> {});
+    void cancelledCallsAndStreamsFreeTheirMemory() {
+        ResponseBudgets.fillLarge(budget);
         for (MethodDescriptor<Int32Value, BytesValue> method : List.of(WRITE, TALK)) {
             leaveUntaken(method, ALLOWED).forEach(call -> call.cancel("not needed", null));
 
@@ -130,15 +131,16 @@ class SmallAnswersTest {
         }
     }
 
-    private void havePlacesAndAreCut(MethodDescriptor<?, ?> method) throws Exception {
+    private void areCountedAndDisconnected(MethodDescriptor<?, ?> method) throws Exception {
         try (FrozenReader caller = FrozenReader.ofShutGrpc(server.port(), method.getFullMethodName(), CALLS)) {
             awaitAnswered(CALLS);
-            assertThat(room.taken()).isEqualTo((long) (CALLS - ALLOWED) * SMALL.getSerializedSize());
+            assertThat(budget.usedBytes()).isEqualTo((long) CALLS * SMALL.getSerializedSize());
 
-            clock.advance(Duration.ofMinutes(1));
-            room.tick();
+            clock.advance(ResponseBudget.MAX_STALL);
+            budget.tick();
 
-            await().atMost(LONG).untilAsserted(() -> assertThat(room.taken()).isZero());
+            await().atMost(LONG)
+                    .untilAsserted(() -> assertThat(budget.usedBytes()).isZero());
         }
     }
 

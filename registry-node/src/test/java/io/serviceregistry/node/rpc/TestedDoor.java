@@ -14,11 +14,11 @@ import io.serviceregistry.node.config.LimitsConfig;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeAddresses;
 import io.serviceregistry.node.config.Port;
+import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.door.AnswerRoom;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.peer.ForwardedWrites;
 import io.serviceregistry.node.peer.PeerGrpcService;
@@ -54,6 +54,7 @@ import io.serviceregistry.node.testkit.Gates;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.testkit.Plaintext;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import io.serviceregistry.node.tls.TlsStatus;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
@@ -112,7 +113,7 @@ public final class TestedDoor implements AutoCloseable {
 
     public final AdmissionControl admission;
     public final ManualClock clock = new ManualClock();
-    public final AnswerRoom answers = new AnswerRoom(ANSWER_BYTES, clock);
+    public final ResponseBudget answers = ResponseBudgets.of(ANSWER_BYTES, clock);
     public final WatchHub hub = new WatchHub(
             new WatchLimits(HISTORY_CHANGES, HISTORY_BYTES, MAX_WATCHES),
             () -> log.views().current(),

@@ -1,7 +1,6 @@
 package io.serviceregistry.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
@@ -9,6 +8,9 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.serviceregistry.node.connection.Reservation;
+import io.serviceregistry.node.connection.ResponseBudget;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -21,7 +23,7 @@ import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,14 +33,10 @@ class UntakenAnswersIntegrationTest {
     private static final DiscoverRequest LARGE =
             DiscoverRequest.newBuilder().setService("large").build();
 
-    /** Two answers fit into the room, and a third does not. */
     private static final int INSTANCES = 200;
 
     private static final String MUCH = "x".repeat(8_000);
     private static final long ANSWER_BYTES = (long) INSTANCES * MUCH.length();
-
-    /** Watches, of which each counts 40 KiB. */
-    private static final int MORE_THAN_THE_ALLOWANCE = 30;
 
     private TestedDoor door;
     private ManagedChannel channel;
@@ -67,78 +65,45 @@ class UntakenAnswersIntegrationTest {
     }
 
     @Test
-    void theyCostBoundedMemoryAndAreCut() {
+    void aCallWaitsForMemoryUntilTheSlowestReaderIsDisconnected() throws Exception {
+        Reservation streams = ResponseBudgets.fillStreams(door.answers);
+        long before = door.answers.usedBytes();
         Silent first = new Silent();
-        await().untilAsserted(() -> assertThat(door.answers.taken()).isGreaterThan(ANSWER_BYTES));
-        Silent second = new Silent();
-        await().untilAsserted(() -> assertThat(door.answers.taken()).isGreaterThan(2 * ANSWER_BYTES));
+        await().untilAsserted(() -> assertThat(door.answers.usedBytes()).isGreaterThan(before + ANSWER_BYTES));
+        var waiting = DiscoveryServiceGrpc.newFutureStub(channel).discover(LARGE);
+        await().untilAsserted(() -> assertThat(door.answers.waiting()).isOne());
 
-        Throwable refused = catchThrowable(() -> door.discovery().discover(LARGE));
-        assertThat(Status.fromThrowable(refused).getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        assertThat(Errors.info(refused).getReason()).isEqualTo("OVERLOADED");
-        assertThat(Errors.info(refused).getMetadataMap())
-                .containsEntry("limit", Integer.toString(TestedDoor.ANSWER_BYTES));
+        door.clock.jump(ResponseBudget.GRACE);
+        door.answers.tick();
 
-        door.clock.jump(Duration.ofSeconds(5));
-        assertThat(door.discovery().discover(LARGE).getInstancesList())
-                .as("what is answered to who reads, in the place of who does not")
-                .hasSize(INSTANCES)
+        assertThat(waiting.get(20, TimeUnit.SECONDS).getInstancesList())
                 .extracting(Instance::getLeaseId)
+                .hasSize(INSTANCES)
                 .doesNotHaveDuplicates();
         assertThat(first.end())
                 .succeedsWithin(Duration.ofSeconds(20))
                 .satisfies(end -> assertThat(end.isOk()).isFalse());
-
-        door.clock.jump(Duration.ofSeconds(60));
-        door.answers.tick();
-        assertThat(second.end())
-                .succeedsWithin(Duration.ofSeconds(20))
-                .satisfies(end -> assertThat(end.isOk()).isFalse());
-        await().untilAsserted(() -> assertThat(door.answers.taken()).isZero());
+        streams.close();
+        await().untilAsserted(() -> assertThat(door.answers.usedBytes()).isZero());
     }
 
     @Test
-    void watchesThatWereGivenUpCountAndAreCut() throws Exception {
-        Talk<WatchRequest, WatchResponse> first = givenUpWatch();
-        Talk<WatchRequest, WatchResponse> last = first;
-        for (int i = 0; i < MORE_THAN_THE_ALLOWANCE; i++) {
-            last = givenUpWatch();
-        }
-        await().untilAsserted(() -> assertThat(door.answers.taken()).isPositive());
-
-        door.clock.jump(Duration.ofSeconds(60));
-        door.answers.tick();
-        await().untilAsserted(() -> assertThat(door.answers.taken()).isZero());
-        assertThat(last.awaitEnd()).isEqualTo(Status.Code.CANCELLED);
-        assertThat(first.awaitEnd()).as("within the allowance").isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-    }
-
-    @Test
-    void aWatchThatIsGivenUpAndFindsNoRoomIsCutAtOnce() throws Exception {
-        door.answers.take(TestedDoor.ANSWER_BYTES, () -> {});
-        for (int i = 0; i < MORE_THAN_THE_ALLOWANCE; i++) {
-            var unused = givenUpWatch();
-        }
-
-        assertThat(givenUpWatch().awaitEnd()).isEqualTo(Status.Code.CANCELLED);
-    }
-
-    private Talk<WatchRequest, WatchResponse> givenUpWatch() {
-        long cutBefore = door.hub.counts().cut();
+    void aWatchWaitsForMemoryAndItsUnreadPartIsCounted() throws Exception {
+        Reservation others = ResponseBudgets.fillStreams(door.answers);
         Talk<WatchRequest, WatchResponse> deaf = new Talk<>(
                         channel, DiscoveryServiceGrpc.getWatchMethod(), CallOptions.DEFAULT)
                 .say(WatchRequest.getDefaultInstance(), 1)
                 .finish();
-        await().pollInterval(Duration.ofMillis(10)).untilAsserted(() -> {
-            IntStream.range(0, 60).forEach(second -> door.hub.tick());
-            assertThat(door.hub.counts().cut()).isGreaterThan(cutBefore);
-        });
-        // It is counted before it takes its place, maybe by the thread of the connection. That thread answers this
-        // afterwards.
-        var unused = DiscoveryServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(Duration.ofSeconds(30))
-                .discover(DiscoverRequest.newBuilder().setService("none").build());
-        return deaf;
+        await().untilAsserted(() -> assertThat(door.answers.waiting()).isOne());
+        assertThat(door.hub.counts().sent()).isZero();
+
+        others.close();
+        assertThat(door.answers.usedBytes()).isGreaterThan(MUCH.length());
+
+        door.clock.jump(ResponseBudget.MAX_STALL);
+        door.answers.tick();
+        assertThat(deaf.awaitEnd()).isEqualTo(Status.Code.CANCELLED);
+        await().untilAsserted(() -> assertThat(door.answers.usedBytes()).isZero());
     }
 
     /** Asks, and takes nothing until it is asked for the end. */

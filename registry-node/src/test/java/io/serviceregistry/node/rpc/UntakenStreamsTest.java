@@ -9,7 +9,9 @@ import io.grpc.Status;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
-import io.serviceregistry.node.door.AnswerRoom;
+import io.serviceregistry.node.connection.Reservation;
+import io.serviceregistry.node.connection.ResponseBudget;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
@@ -51,11 +53,11 @@ class UntakenStreamsTest {
 
     @Test
     void aStreamWhoseAnswersFindNoRoomIsCut() throws Exception {
-        AnswerRoom.Place others = door.answers.take(TestedDoor.ANSWER_BYTES, () -> {});
+        Reservation others = ResponseBudgets.fillLarge(door.answers);
 
         assertThat(reflection().say(LONG_QUESTION, 1).awaitEnd()).isEqualTo(Status.Code.CANCELLED);
 
-        others.leave();
+        others.close();
         awaitFreeRoom();
     }
 
@@ -63,7 +65,8 @@ class UntakenStreamsTest {
     void answersThatAreTakenLateAreAllThereAndGiveTheirRoomBack() throws Exception {
         Talk<KeepAliveRequest, KeepAliveResponse> slow = renewals().say(UNKNOWN, 16);
         await().atMost(LONG)
-                .untilAsserted(() -> assertThat(door.answers.taken()).isGreaterThan(6L * UNKNOWN.getSerializedSize()));
+                .untilAsserted(
+                        () -> assertThat(door.answers.usedBytes()).isGreaterThan(6L * UNKNOWN.getSerializedSize()));
 
         for (int i = 0; i < 16; i++) {
             assertThat(slow.take().getExceptionsCount()).isEqualTo(10_000);
@@ -76,9 +79,9 @@ class UntakenStreamsTest {
         Talk<ServerReflectionRequest, ServerReflectionResponse> deaf =
                 reflection().say(LONG_QUESTION, 1);
         await().atMost(LONG)
-                .untilAsserted(() -> assertThat(door.answers.taken()).isGreaterThan(500_000));
+                .untilAsserted(() -> assertThat(door.answers.usedBytes()).isGreaterThan(500_000));
 
-        door.clock.advance(Duration.ofMinutes(1));
+        door.clock.advance(ResponseBudget.MAX_STALL);
         door.answers.tick();
 
         assertThat(deaf.awaitEnd()).isEqualTo(Status.Code.CANCELLED);
@@ -87,22 +90,22 @@ class UntakenStreamsTest {
 
     @Test
     void smallAnswersThatAreTakenNeedNoRoomHoweverManyTheyAre() throws Exception {
-        door.answers.take(TestedDoor.ANSWER_BYTES, () -> {});
+        ResponseBudgets.fillLarge(door.answers);
         KeepAliveRequest few = KeepAliveRequest.newBuilder()
                 .addAllLeaseIds(UNKNOWN.getLeaseIdsList().subList(0, 50))
                 .build();
         Talk<KeepAliveRequest, KeepAliveResponse> good = renewals();
 
-        for (int taken = 0; taken < 2 * AnswerRoom.SMALL_BYTES; ) {
+        for (int taken = 0; taken < 2 * (64 << 10); ) {
             taken += good.say(few, 1).take().getSerializedSize();
         }
 
-        assertThat(door.answers.taken()).isEqualTo(TestedDoor.ANSWER_BYTES);
+        assertThat(door.answers.disconnects()).isZero();
     }
 
     @Test
     void aHolderOfAHundredThousandLeasesHearsOfEachWhileOthersHaveFilledTheRoom() throws Exception {
-        door.answers.take(TestedDoor.ANSWER_BYTES, () -> {});
+        ResponseBudgets.fillLarge(door.answers);
         KeepAliveRequest lost = KeepAliveRequest.newBuilder()
                 .addAllLeaseIds(
                         LongStream.range(100_000_000, 100_010_000).boxed().toList())
@@ -113,7 +116,7 @@ class UntakenStreamsTest {
         for (int i = 0; i < 10; i++) {
             KeepAliveResponse answer = holder.take();
             assertThat(answer.getExceptionsCount()).isEqualTo(10_000);
-            assertThat(answer.getSerializedSize()).isGreaterThan(AnswerRoom.SMALL_BYTES);
+            assertThat(answer.getSerializedSize()).isGreaterThan((64 << 10));
         }
     }
 
@@ -127,6 +130,6 @@ class UntakenStreamsTest {
 
     private void awaitFreeRoom() {
         await().atMost(LONG)
-                .untilAsserted(() -> assertThat(door.answers.taken()).isZero());
+                .untilAsserted(() -> assertThat(door.answers.usedBytes()).isZero());
     }
 }

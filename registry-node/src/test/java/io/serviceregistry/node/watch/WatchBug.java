@@ -64,7 +64,7 @@ enum WatchBug {
             return new Resume(Math.min(newest, from.revision() + 1), from.sameCluster());
         }
     },
-    GAP_IS_NOT_SAID("what is not kept any more is skipped without a word", "Reliable", "Bookmarkable") {
+    GAP_IS_NOT_SAID("what is not kept any more is skipped without a word", "Reliable", "Bookmarkable", "Resumable") {
         @Override
         WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
             return new AlteredOutlet(reader) {

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.core.command.Command;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -242,6 +244,39 @@ class WatchHubTest {
 
     private CatalogView view() {
         return new CatalogView(registry.image());
+    }
+
+    @Test
+    void atTheLimitCallersDisplaceTheOneWithTheMostWatchesUntilSharesAreEqual() {
+        List<Outlet> greedy = Stream.generate(() -> watchAs("greedy")).limit(10).toList();
+        assertThatExceptionOfType(TooManyWatchesException.class).isThrownBy(() -> watchAs("greedy"));
+
+        List<Outlet> late = Stream.generate(() -> watchAs("late")).limit(5).toList();
+
+        assertThatExceptionOfType(TooManyWatchesException.class).isThrownBy(() -> watchAs("late"));
+        assertThatExceptionOfType(TooManyWatchesException.class).isThrownBy(() -> watchAs("greedy"));
+        assertThat(greedy)
+                .filteredOn(each -> each.end instanceof TooManyWatchesException)
+                .hasSize(5);
+        assertThat(late).allSatisfy(each -> assertThat(each.end).isNull());
+        assertThat(hub.open()).isEqualTo(10);
+    }
+
+    private Outlet watchAs(String caller) {
+        WatchPermit permit = new WatchPermit() {
+            @Override
+            public Optional<RuntimeException> findEnd(CatalogView newest) {
+                return Optional.empty();
+            }
+
+            @Override
+            public String caller() {
+                return caller;
+            }
+        };
+        Outlet reader = new Outlet();
+        var unused = hub.watch(new WatchStart(view(), Optional.empty(), permit), PAYMENTS, reader);
+        return reader;
     }
 
     /** A reader that takes so many contents, or nothing. */

@@ -6,13 +6,16 @@ import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.Lease;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.state.IdMap;
 import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.pcollections.TreePMap;
 
 /** What readers ask of an image. Immutable; any thread. */
 public record CatalogView(StateImage image) {
@@ -34,6 +37,11 @@ public record CatalogView(StateImage image) {
     /** A service, if it has an instance. */
     public Optional<Service> findService(ServiceKey key) {
         return Optional.ofNullable(image.services().get(key));
+    }
+
+    /** How many instances all services have. */
+    public int size() {
+        return image.instances();
     }
 
     /** How many instances a service has. */
@@ -62,6 +70,30 @@ public record CatalogView(StateImage image) {
     /** The instances of a service found in this view. */
     public List<InstanceView> views(Service service) {
         return new ServiceView(image, service).instances();
+    }
+
+    /** The same instances, created one at a time. */
+    public Iterator<InstanceView> iterate(Service service) {
+        return new ServiceView(image, service).iterator();
+    }
+
+    /** This view without leases and request outcomes. Every renewal replaces these, so a view that is kept for long should not hold them. */
+    public CatalogView catalogOnly() {
+        return new CatalogView(new StateImage(
+                image.scalars(),
+                image.services(),
+                image.instances(),
+                IdMap.empty(),
+                TreePMap.empty(),
+                image.overrides(),
+                image.lapses(),
+                image.holds(),
+                TreePMap.empty(),
+                TreePMap.empty(),
+                image.agreement(),
+                image.access(),
+                TreePMap.empty(),
+                image.digest()));
     }
 
     /** True when the name of a service of that namespace begins so. */

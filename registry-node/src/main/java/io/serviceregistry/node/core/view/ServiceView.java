@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.pcollections.TreePMap;
@@ -42,6 +43,10 @@ public final class ServiceView {
         List<InstanceView> views = new ArrayList<>(instances.size());
         instances.forEach(instance -> views.add(view(instance)));
         return views;
+    }
+
+    Iterator<InstanceView> iterator() {
+        return service.instances().values().stream().map(this::view).iterator();
     }
 
     /** One of its instances, in whatever status. */

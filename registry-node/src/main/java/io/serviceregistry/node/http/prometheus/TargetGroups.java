@@ -6,9 +6,8 @@ import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.service.EndpointUri;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.OutputStream;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -22,22 +21,16 @@ final class TargetGroups {
 
     private TargetGroups() {}
 
-    /** The list of all groups, in UTF-8; none when it would be larger than it may be. */
-    static Optional<byte[]> of(Stream<InstanceView> instances, Optional<String> endpointName, int maxBytes) {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(body)) {
+    /** Writes the list of all groups, in UTF-8. */
+    static void write(Stream<InstanceView> instances, Optional<String> endpointName, OutputStream out)
+            throws IOException {
+        try (JsonGenerator json = JSON.createGenerator(out)) {
             json.writeStartArray();
             for (Iterator<InstanceView> each = instances.iterator(); each.hasNext(); ) {
                 write(each.next(), endpointName, json);
-                if (body.size() > maxBytes) {
-                    return Optional.empty();
-                }
             }
             json.writeEndArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
-        return Optional.of(body.toByteArray());
     }
 
     private static void write(InstanceView instance, Optional<String> endpointName, JsonGenerator json)

@@ -1,19 +1,21 @@
 package io.serviceregistry.node.http.prometheus;
 
-import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
-import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.connection.ResponseBudgetException;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.http.AgeHeader;
+import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.http.HttpCallers;
 import io.serviceregistry.node.http.HttpRoutes;
 import io.serviceregistry.node.http.Problem;
 import io.serviceregistry.node.http.Problems;
-import io.serviceregistry.node.service.Caller;
+import io.serviceregistry.node.http.ResponseBody;
 import io.serviceregistry.node.service.Discovery;
 import io.serviceregistry.node.service.Discovery.InstancesAnswer;
 import java.util.Map;
@@ -28,65 +30,62 @@ import java.util.concurrent.Executor;
  * and Prometheus goes on with the targets it has; an empty list would take them away.
  */
 public final class TargetRoutes implements HttpRoutes {
-    /** Some 80,000 targets of the usual size; one page is made at a time, and a slow reader holds on to it for half a minute. */
-    static final int MAX_BYTES = 32 << 20;
+    /** The estimate for the target groups of one instance. */
+    private static final int INSTANCE_BYTES = 512;
+
+    /** Prometheus accepts no other content type. */
+    private static final ResponseHeaders HEADERS =
+            ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.JSON).build();
 
     private final Discovery discovery;
     private final PageThread thread;
-    private final int maxBytes;
 
     /** The route to a use case; {@code executor} is where pages are made, and may refuse. */
     public TargetRoutes(Discovery discovery, Executor executor) {
-        this(discovery, executor, MAX_BYTES);
-    }
-
-    TargetRoutes(Discovery discovery, Executor executor, int maxBytes) {
         this.discovery = discovery;
         this.thread = new PageThread(executor);
-        this.maxBytes = maxBytes;
     }
 
     @Override
     public void addTo(ServerBuilder server) {
         server.route()
                 .get("/prometheus/sd")
-                .build((ctx, request) ->
-                        thread.answer(() -> HttpResponse.of(targets(HttpCallers.of(ctx), ctx.queryParams()))));
+                .build((ctx, request) -> thread.answer(() -> HttpResponse.of(targets(ctx))));
     }
 
-    private CompletableFuture<HttpResponse> targets(Caller caller, QueryParams parameters) {
+    private CompletableFuture<HttpResponse> targets(ServiceRequestContext ctx) {
         try {
-            TargetParameters asked = TargetParameters.read(parameters);
+            TargetParameters asked = TargetParameters.read(ctx.queryParams());
             return discovery
-                    .instances(caller, asked.query())
-                    .thenApply(answer -> page(answer, asked.endpoint()))
+                    .instances(HttpCallers.of(ctx), asked.query())
+                    .thenCompose(answer ->
+                            BudgetedResponses.build(ctx, estimate(answer), () -> page(ctx, answer, asked.endpoint())))
                     .exceptionally(TargetRoutes::problem);
         } catch (RuntimeException e) {
             return CompletableFuture.completedFuture(problem(e));
         }
     }
 
-    private HttpResponse page(InstancesAnswer answer, Optional<String> endpoint) {
-        Optional<byte[]> groups = TargetGroups.of(answer.instances(), endpoint, maxBytes);
-        if (groups.isEmpty()) {
-            return tooLarge();
-        }
-        // Prometheus takes no other content type.
-        ResponseHeaders headers = ResponseHeaders.builder(HttpStatus.OK)
-                .contentType(MediaType.JSON)
-                .build();
-        return AgeHeader.on(HttpResponse.of(headers, HttpData.wrap(groups.get())), answer.from());
+    private static long estimate(InstancesAnswer answer) {
+        CatalogView view = answer.from().view();
+        return (long) INSTANCE_BYTES * answer.service().map(view::sizeOf).orElseGet(view::size);
     }
 
-    private HttpResponse tooLarge() {
-        return new Problem(
-                        HttpStatus.TOO_MANY_REQUESTS,
-                        "TOO_MANY_TARGETS",
-                        "the targets take more than " + maxBytes
-                                + " bytes: ask for them by service, selector or endpoint",
-                        Map.of("limit", Integer.toString(maxBytes)))
-                .toResponse()
-                .toHttpResponse();
+    private static HttpResponse page(ServiceRequestContext ctx, InstancesAnswer answer, Optional<String> endpoint) {
+        try {
+            ResponseBody body = ResponseBody.of(
+                    BudgetedResponses.reservation(ctx), out -> TargetGroups.write(answer.instances(), endpoint, out));
+            return AgeHeader.on(BudgetedResponses.send(ctx, HEADERS, body), answer.from());
+        } catch (ResponseBudgetException e) {
+            return new Problem(
+                            HttpStatus.TOO_MANY_REQUESTS,
+                            "TOO_MANY_TARGETS",
+                            "the targets take more than " + e.limit()
+                                    + " bytes: ask for them by service, selector or endpoint",
+                            Map.of("limit", Long.toString(e.limit())))
+                    .toResponse()
+                    .toHttpResponse();
+        }
     }
 
     private static HttpResponse problem(Throwable thrown) {

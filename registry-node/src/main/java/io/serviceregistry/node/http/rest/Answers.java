@@ -7,13 +7,10 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
-import com.linecorp.armeria.common.HttpData;
+import io.serviceregistry.node.http.ResponseBody;
 import io.serviceregistry.proto.v1.Instance;
 import java.io.BufferedWriter;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.OutputStreamWriter;
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -61,21 +58,13 @@ final class Answers {
     }
 
     /** The same as they are sent, without a copy in between: an answer may be large. */
-    HttpData body(MessageOrBuilder message, boolean withLeaseState) {
-        Body body = new Body();
-        try (Writer text = new BufferedWriter(new OutputStreamWriter(body, StandardCharsets.UTF_8))) {
-            (withLeaseState ? whole : withoutLeaseState).appendTo(message, text);
-            text.append('\n');
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return body.data();
-    }
-
-    private static final class Body extends ByteArrayOutputStream {
-        HttpData data() {
-            return HttpData.wrap(buf, 0, count);
-        }
+    ResponseBody.Writer body(MessageOrBuilder message, boolean withLeaseState) {
+        return out -> {
+            try (Writer text = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8))) {
+                (withLeaseState ? whole : withoutLeaseState).appendTo(message, text);
+                text.append('\n');
+            }
+        };
     }
 
     private static String print(JsonFormat.Printer printer, MessageOrBuilder message) {

@@ -1,57 +1,48 @@
 package io.serviceregistry.node.http.rest;
 
 import com.google.protobuf.Message;
-import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
-import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.door.Failures.Kind;
-import io.serviceregistry.node.door.SchemaCalls;
+import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.http.Problems;
-import io.serviceregistry.proto.v1.ResumePoint;
 import io.serviceregistry.proto.v1.WatchResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.StringJoiner;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The first step of a watch, which the answer to a long poll is: the changes that lead to the next state, or a snapshot with all its
  * parts. A bookmark is none: the last of them is the answer when there has been {@link #enough} waiting. Thread-safe.
+ *
+ * <p>A large step is streamed. Its revision is known only at the end, so it follows the responses.
  */
-final class NextStep implements SchemaCalls.Reader {
+final class NextStep extends StreamedResponse {
     private static final ResponseHeaders HEADERS = ResponseHeaders.builder(HttpStatus.OK)
             .contentType(MediaType.JSON)
             .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
             .build();
 
+    /** About the memory that a watch reserves for one part. */
+    private static final int MAX_BUFFERED_CHARS = 8 << 10;
+
     private final Answers answers;
     private final String clusterId;
-    private final CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
-    private final HttpResponse response = HttpResponse.of(answer);
-    private final StringJoiner parts = new StringJoiner(",");
-    private @Nullable WatchResponse bookmark;
-    private boolean begun;
-    private boolean waitedEnough;
 
-    NextStep(Answers answers, String clusterId) {
+    /** The parts that have not been written yet, each after a comma. */
+    private String buffered = "";
+
+    private @Nullable WatchResponse bookmark;
+    private boolean waitedEnough;
+    private boolean done;
+
+    NextStep(ServiceRequestContext ctx, Answers answers, String clusterId) {
+        super(ctx, HEADERS);
         this.answers = answers;
         this.clusterId = clusterId;
-    }
-
-    /** What the caller is sent. */
-    HttpResponse response() {
-        return response;
-    }
-
-    /** Called once, with the stream that this is the reader of. */
-    void begin(SchemaCalls.Stream opened) {
-        var unused = response.whenComplete().handle((done, failure) -> {
-            opened.cancel();
-            return done;
-        });
     }
 
     /** Answers with what there is, unless parts of a step are missing still. */
@@ -62,45 +53,56 @@ final class NextStep implements SchemaCalls.Reader {
 
     private void answerWithBookmark() {
         WatchResponse last = bookmark;
-        if (waitedEnough && last != null && !begun) {
-            complete(last);
+        if (waitedEnough && last != null && buffered.isEmpty() && !isStarted()) {
+            add(last);
         }
-    }
-
-    @Override
-    public boolean isReady() {
-        return !answer.isDone();
     }
 
     @Override
     public synchronized void next(Message message) {
         WatchResponse next = (WatchResponse) message;
-        if (answer.isDone()) {
+        if (done) {
             return; // what came in the meantime is asked for by the next poll
         }
         if (next.hasBookmark()) {
             bookmark = next;
             answerWithBookmark();
-        } else if (EventId.after(clusterId, next).isPresent()) {
-            complete(next);
         } else {
-            begun = true;
-            parts.add(answers.withoutLeaseState(next));
+            add(next);
         }
     }
 
-    private void complete(WatchResponse last) {
-        parts.add(answers.withoutLeaseState(last));
-        Optional<ResumePoint> reached = EventId.after(clusterId, last).map(id -> EventId.read("id", id));
-        String json = "{\"cluster_id\":\"" + clusterId + "\",\"revision\":\""
-                + Long.toUnsignedString(reached.map(ResumePoint::getRevision).orElse(0L)) + "\",\"responses\":["
-                + parts + "]}\n";
-        answer.complete(HttpResponse.of(HEADERS, HttpData.ofUtf8(json)));
+    private void add(WatchResponse part) {
+        buffered += ',' + answers.withoutLeaseState(part);
+        Optional<String> revision = EventId.after(clusterId, part)
+                .map(id -> "\"revision\":\""
+                        + Long.toUnsignedString(EventId.read("id", id).getRevision()) + '"');
+        String start = "{\"cluster_id\":\"" + clusterId + "\",";
+        done = revision.isPresent();
+        if (done && isStarted()) {
+            write(buffered + "]," + revision.get() + "}\n", true);
+        } else if (done) {
+            byte[] whole = (start + revision.get() + ",\"responses\":[" + buffered.substring(1) + "]}\n")
+                    .getBytes(StandardCharsets.UTF_8);
+            respond(BudgetedResponses.send(ctx, HEADERS, out -> out.write(whole)));
+        } else if (isStarted()) {
+            write(buffered, false);
+        } else if (buffered.length() > MAX_BUFFERED_CHARS) {
+            write(start + "\"responses\":[" + buffered.substring(1), false);
+        } else {
+            return;
+        }
+        buffered = "";
     }
 
     @Override
     public synchronized void end(@Nullable Throwable cause) {
         Throwable why = cause == null ? new IllegalStateException("a watch has no end of its own") : cause;
-        answer.complete(Problems.response(why, Kind.READ).toHttpResponse());
+        if (!isStarted()) {
+            respond(Problems.response(why, Kind.READ).toHttpResponse());
+        } else if (!done) {
+            response().abort(); // the status has been sent, so only a broken response can report the error
+        }
+        done = true;
     }
 }

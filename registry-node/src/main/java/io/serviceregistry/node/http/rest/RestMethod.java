@@ -14,6 +14,7 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.door.SchemaCalls;
+import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.http.HttpCallers;
 import io.serviceregistry.node.http.Problem;
 import io.serviceregistry.node.http.Problems;
@@ -69,12 +70,12 @@ final class RestMethod implements HttpService {
         if (LeaseState.concerns(binding) && !withLeaseState) {
             LeaseState.leaveOut(message);
         }
-        return calls.call(HttpCallers.of(ctx), binding.method(), message.build())
+        return calls.call(HttpCallers.of(ctx), BudgetedResponses.reservation(ctx), binding.method(), message.build())
                 .thenApplyAsync(
                         // For who has gone or waited too long nothing is made: it would hold up the answers of others.
                         answer -> ctx.log().isComplete()
                                 ? HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE)
-                                : response(request.headers(), answer.get(), withLeaseState),
+                                : response(ctx, request.headers(), answer.get(), withLeaseState),
                         executor)
                 .exceptionally(failure -> problem(failure, conditional));
     }
@@ -87,11 +88,12 @@ final class RestMethod implements HttpService {
                 .toHttpResponse();
     }
 
-    private HttpResponse response(RequestHeaders request, Message answer, boolean withLeaseState) {
+    private HttpResponse response(
+            ServiceRequestContext ctx, RequestHeaders request, Message answer, boolean withLeaseState) {
         ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.JSON);
         if (withLeaseState || !tagged) {
             headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
-            return HttpResponse.of(headers.build(), answers.body(answer, true));
+            return BudgetedResponses.send(ctx, headers.build(), answers.body(answer, true));
         }
         Message unchanging = LeaseState.without(answer);
         String tag = EntityTag.of(clusterId, unchanging);
@@ -101,6 +103,6 @@ final class RestMethod implements HttpService {
                     .removeAndThen(HttpHeaderNames.CONTENT_TYPE)
                     .build());
         }
-        return HttpResponse.of(headers.build(), answers.body(unchanging, false));
+        return BudgetedResponses.send(ctx, headers.build(), answers.body(unchanging, false));
     }
 }

@@ -8,9 +8,9 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.SchemaCalls;
+import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.http.HttpCallers;
 import io.serviceregistry.node.http.ObservedRequests;
-import io.serviceregistry.node.http.PacedAnswers;
 import io.serviceregistry.node.http.Problems;
 import io.serviceregistry.node.service.InvalidFieldException;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -37,7 +37,6 @@ final class WatchEvents implements HttpService {
 
     @Override
     public HttpResponse serve(ServiceRequestContext ctx, HttpRequest request) {
-        PacedAnswers.stream(ctx);
         return HttpResponse.of(request.aggregate().thenApply(whole -> open(ctx, whole)));
     }
 
@@ -52,7 +51,8 @@ final class WatchEvents implements HttpService {
         ctx.clearRequestTimeout(); // it ends when its reader goes, or takes nothing
         EventStream stream =
                 new EventStream(ctx, answers, clusterId, EventSource.of(request.headers(), random.nextDouble()));
-        stream.begin(calls.open(HttpCallers.of(ctx), binding.method(), message, stream));
+        stream.begin(
+                calls.open(HttpCallers.of(ctx), BudgetedResponses.reservation(ctx), binding.method(), message, stream));
         return stream.response();
     }
 

@@ -10,6 +10,7 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.SchemaCalls;
+import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.http.HttpCallers;
 import io.serviceregistry.node.http.ObservedRequests;
 import io.serviceregistry.node.http.Problems;
@@ -71,8 +72,9 @@ final class WatchPoll implements HttpService {
         }
         ObservedRequests.openEnded(ctx);
         ctx.setRequestTimeout(TimeoutMode.SET_FROM_NOW, BEGIN.plus(wait));
-        NextStep step = new NextStep(answers, clusterId);
-        step.begin(calls.open(HttpCallers.of(ctx), binding.method(), message, step));
+        NextStep step = new NextStep(ctx, answers, clusterId);
+        step.begin(
+                calls.open(HttpCallers.of(ctx), BudgetedResponses.reservation(ctx), binding.method(), message, step));
         var timeout = ctx.eventLoop().schedule(step::enough, wait.toMillis(), TimeUnit.MILLISECONDS);
         var unused = step.response().whenComplete().handle((done, failure) -> timeout.cancel(false));
         return step.response();

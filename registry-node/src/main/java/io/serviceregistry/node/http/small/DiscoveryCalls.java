@@ -1,14 +1,20 @@
 package io.serviceregistry.node.http.small;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.QueryParams;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.http.AgeHeader;
+import io.serviceregistry.node.http.BudgetedResponses;
+import io.serviceregistry.node.http.HttpCallers;
 import io.serviceregistry.node.service.Caller;
 import io.serviceregistry.node.service.Discovery;
 import io.serviceregistry.node.service.Discovery.EmptyReason;
@@ -25,43 +31,59 @@ import java.util.function.Consumer;
 
 /** Discover one service, list them all. */
 record DiscoveryCalls(Discovery discovery, Balancer balancer) {
-    HttpResponse discover(Caller caller, String service, QueryParams parameters) {
-        return answer(caller, service, parameters, (instances, json) -> json.discovered(service, instances));
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final ResponseHeaders HEADERS =
+            ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.JSON).build();
+
+    // Estimates for one instance and for the list of services, as a tree and as text.
+    private static final int INSTANCE_BYTES = 1 << 10;
+    private static final int LIST_BYTES = 1 << 20;
+
+    HttpResponse discover(ServiceRequestContext ctx, String service) {
+        return answer(ctx, service, (instances, json) -> json.discovered(service, instances));
     }
 
-    HttpResponse instances(Caller caller, String service, QueryParams parameters) {
-        return answer(caller, service, parameters, (instances, json) -> json.listed(instances));
+    HttpResponse instances(ServiceRequestContext ctx, String service) {
+        return answer(ctx, service, (instances, json) -> json.listed(instances));
     }
 
     /** All services, in one of the two shapes in which they are known. */
-    HttpResponse services(Caller caller, QueryParams parameters) {
-        return Call.answer(Kind.READ, () -> switch (parameters.get("format", "counts")) {
-            case "counts" -> {
-                ObjectNode services = JsonNodeFactory.instance.objectNode();
-                yield pages(caller, "", page -> addCounts(services, page)).thenApply(done -> Call.ok(counts(services)));
+    HttpResponse services(ServiceRequestContext ctx) {
+        return Call.answer(Kind.READ, () -> {
+            String format = ctx.queryParams().get("format", "counts");
+            if (!format.equals("counts") && !format.equals("addresses")) {
+                throw new InvalidFieldException("format", format, "one of addresses, counts");
             }
-            case "addresses" -> {
-                ObjectNode services = JsonNodeFactory.instance.objectNode();
-                yield pages(caller, "", page -> addAddresses(services, page)).thenApply(done -> Call.ok(services));
-            }
-            default ->
-                throw new InvalidFieldException("format", parameters.get("format", ""), "one of addresses, counts");
+            boolean counts = format.equals("counts");
+            ObjectNode services = JsonNodeFactory.instance.objectNode();
+            Consumer<ServicesAnswer> onPage =
+                    counts ? page -> addCounts(services, page) : page -> addAddresses(services, page);
+            return BudgetedResponses.reservation(ctx)
+                    .build(LIST_BYTES, () -> pages(HttpCallers.of(ctx), "", onPage))
+                    .thenCompose(pages -> pages)
+                    .thenApply(done -> ok(ctx, counts ? counts(services) : services));
         });
     }
 
     private HttpResponse answer(
-            Caller caller,
-            String service,
-            QueryParams parameters,
-            BiFunction<List<InstanceView>, InstanceJson, JsonNode> toJson) {
+            ServiceRequestContext ctx, String service, BiFunction<List<InstanceView>, InstanceJson, JsonNode> toJson) {
         return Call.answer(Kind.READ, () -> {
-            DiscoverParameters asked = DiscoverParameters.read(service, parameters);
-            return found(caller, asked)
-                    .thenApply(answer -> chosen(answer, asked)
-                            .map(instances ->
-                                    AgeHeader.on(Call.ok(toJson.apply(instances, json(answer))), answer.from()))
-                            .orElseGet(() -> Call.notFound("no instance of " + service + " is registered")));
+            DiscoverParameters asked = DiscoverParameters.read(service, ctx.queryParams());
+            return found(HttpCallers.of(ctx), asked).thenCompose(answer -> {
+                long size = Math.min(asked.limit(), answer.from().view().sizeOf(answer.service()));
+                return BudgetedResponses.build(
+                        ctx,
+                        size * INSTANCE_BYTES,
+                        () -> chosen(answer, asked)
+                                .map(instances ->
+                                        AgeHeader.on(ok(ctx, toJson.apply(instances, json(answer))), answer.from()))
+                                .orElseGet(() -> Call.notFound("no instance of " + service + " is registered")));
+            });
         });
+    }
+
+    private static HttpResponse ok(ServiceRequestContext ctx, JsonNode json) {
+        return BudgetedResponses.send(ctx, HEADERS, out -> JSON.writeValue(out, json));
     }
 
     private CompletableFuture<ServiceAnswer> found(Caller caller, DiscoverParameters asked) {

@@ -59,17 +59,9 @@ public final class SmallRegistryRoutes implements HttpRoutes {
                 HttpMethod.DELETE,
                 "/deregister/{id}",
                 ctx -> registrations.deregisterById(HttpCallers.of(ctx), name(ctx)));
-        at(
-                server,
-                HttpMethod.GET,
-                "/discover/{service}",
-                ctx -> discovery.discover(HttpCallers.of(ctx), name(ctx), ctx.queryParams()));
-        at(server, HttpMethod.GET, "/services", ctx -> discovery.services(HttpCallers.of(ctx), ctx.queryParams()));
-        at(
-                server,
-                HttpMethod.GET,
-                "/services/{service}/instances",
-                ctx -> discovery.instances(HttpCallers.of(ctx), name(ctx), ctx.queryParams()));
+        at(server, HttpMethod.GET, "/discover/{service}", ctx -> discovery.discover(ctx, name(ctx)));
+        at(server, HttpMethod.GET, "/services", discovery::services);
+        at(server, HttpMethod.GET, "/services/{service}/instances", ctx -> discovery.instances(ctx, name(ctx)));
         at(server, HttpMethod.GET, "/health", ctx -> health());
     }
 

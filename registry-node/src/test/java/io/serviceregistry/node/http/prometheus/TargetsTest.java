@@ -12,6 +12,8 @@ import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.http.HttpDoor;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +33,9 @@ class TargetsTest {
 
     @BeforeEach
     void open() throws Exception {
-        door = HttpDoor.open(behind -> new TargetRoutes(behind.discovery(), Runnable::run, MAX_BYTES));
+        door = HttpDoor.open(
+                ResponseBudgets.of(2 * MAX_BYTES, new ManualClock()),
+                behind -> new TargetRoutes(behind.discovery(), Runnable::run));
     }
 
     @AfterEach

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.HttpResponse;
+import io.serviceregistry.node.connection.Reservation;
 import io.serviceregistry.node.door.SchemaCalls;
 import io.serviceregistry.node.http.HttpDoor;
 import io.serviceregistry.node.service.Caller;
@@ -47,7 +48,8 @@ class GoneCallersTest {
         }
 
         @Override
-        public CompletableFuture<Supplier<Message>> call(Caller from, MethodDescriptor method, Message request) {
+        public CompletableFuture<Supplier<Message>> call(
+                Caller from, Reservation reservation, MethodDescriptor method, Message request) {
             return CompletableFuture.completedFuture(() -> {
                 made.incrementAndGet();
                 return StatusResponse.getDefaultInstance();
@@ -55,7 +57,8 @@ class GoneCallersTest {
         }
 
         @Override
-        public Stream open(Caller from, MethodDescriptor method, Message request, Reader reader) {
+        public Stream open(
+                Caller from, Reservation reservation, MethodDescriptor method, Message request, Reader reader) {
             throw new IllegalArgumentException(method + " (expected: one that answers once)");
         }
     }

@@ -8,8 +8,11 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.netty.util.AttributeKey;
 import io.serviceregistry.node.door.SchemaCalls;
+import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.service.AdmissionControl;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchBookmark;
 import io.serviceregistry.proto.v1.WatchResponse;
@@ -17,6 +20,7 @@ import io.serviceregistry.proto.v1.WatchSnapshot;
 import io.serviceregistry.proto.v1.WatchSynced;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Readers go when they like. Whoever sends to them, on a thread that all watches share, must not notice. */
@@ -35,6 +39,13 @@ class LeavingReadersTest {
 
     private final Answers answers = new Answers(RestRoutes.SERVICES);
     private final ServiceRequestContext ctx = ServiceRequestContext.of(HttpRequest.of(HttpMethod.GET, "/v1/watch"));
+
+    @BeforeEach
+    void reserve() {
+        ctx.setAttr(
+                AttributeKey.valueOf(BudgetedResponses.class, "RESERVATION"),
+                ResponseBudgets.ample().open("test", () -> {}));
+    }
 
     @Test
     void theReaderOfAnEventStreamMayGoAtAnyStep() {
@@ -55,7 +66,7 @@ class LeavingReadersTest {
     @Test
     void whoPollsMayGoAtAnyStep() {
         leaveAtEachStep(() -> {
-            NextStep step = new NextStep(answers, "local");
+            NextStep step = new NextStep(ctx, answers, "local");
             return new Opened(step, step.response(), step::begin);
         });
     }

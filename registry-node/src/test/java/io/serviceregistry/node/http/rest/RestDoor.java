@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.door.CallObserver;
 import io.serviceregistry.node.http.BrowserRules;
+import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.http.Clusters;
 import io.serviceregistry.node.http.HttpServer;
-import io.serviceregistry.node.http.PacedAnswers;
 import io.serviceregistry.node.rpc.DirectCalls;
 import io.serviceregistry.node.rpc.TestedDoor;
 import java.io.InputStream;
@@ -42,7 +42,7 @@ final class RestDoor implements AutoCloseable {
                 TestedDoor.loopback("cluster.members[0].http", 0),
                 List.of(
                         new BrowserRules(Clusters.at(MEMBER), TlsMode.OFF),
-                        new PacedAnswers(door.answers),
+                        new BudgetedResponses(door.answers),
                         new RestRoutes(
                                 new DirectCalls(door.services, MAX_BYTES), "local", Runnable::run, new Random(1))),
                 TestedDoor.LIMITS,

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.serviceregistry.node.rpc.TestedDoor;
+import io.serviceregistry.node.connection.Reservation;
+import io.serviceregistry.node.connection.ResponseBudget;
+import io.serviceregistry.node.testkit.ResponseBudgets;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -13,14 +15,12 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Readers who ask for much by HTTP and take nothing. */
 class UntakenAnswersIntegrationTest {
-    /** Two answers fit into the room, and a third does not. */
     private static final int INSTANCES = 200;
 
     private static final String MUCH = "x".repeat(8_000);
@@ -42,28 +42,44 @@ class UntakenAnswersIntegrationTest {
     }
 
     @Test
-    void theyCostBoundedMemoryAndAreCut() throws Exception {
-        try (Silent first = new Silent(rest.port());
-                Silent second = new Silent(rest.port())) {
-            first.ask(PAYMENTS + "/instances");
-            await().untilAsserted(() -> assertThat(rest.door.answers.taken()).isGreaterThan(ANSWER_BYTES));
-            second.ask(PAYMENTS + "/instances");
-            await().untilAsserted(() -> assertThat(rest.door.answers.taken()).isGreaterThan(2 * ANSWER_BYTES));
-            assertThat(rest.problem(rest.get(PAYMENTS + "/instances"), 429, "OVERLOADED")
-                            .at("/particulars/limit")
-                            .asInt())
-                    .isEqualTo(TestedDoor.ANSWER_BYTES);
+    void aRequestWaitsForMemoryUntilTheSlowestReaderIsDisconnected() throws Exception {
+        ResponseBudget budget = rest.door.answers;
+        Reservation streams = ResponseBudgets.fillStreams(budget);
+        long before = budget.usedBytes();
+        try (Silent silent = new Silent(rest.port())) {
+            silent.ask(PAYMENTS + "/instances");
+            await().untilAsserted(
+                            () -> assertThat(budget.usedBytes() - before).isBetween(ANSWER_BYTES, 2 * ANSWER_BYTES));
+            var waiting = rest.sendAsync(rest.request(PAYMENTS + "/instances"));
+            await().untilAsserted(() -> assertThat(budget.waiting()).isOne());
 
-            rest.door.clock.jump(Duration.ofSeconds(5));
-            assertThat(rest.ok(rest.get(PAYMENTS + "/instances")).get("instances"))
-                    .as("what is answered to who reads, in the place of who does not")
-                    .hasSize(INSTANCES);
-            first.awaitReset();
+            await().untilAsserted(() -> {
+                rest.door.clock.jump(ResponseBudget.GRACE);
+                budget.tick();
+                assertThat(budget.disconnects()).isPositive();
+            });
 
-            rest.door.clock.jump(Duration.ofSeconds(60));
-            rest.door.answers.tick();
-            second.awaitReset();
-            await().untilAsserted(() -> assertThat(rest.door.answers.taken()).isZero());
+            assertThat(rest.ok(waiting.get()).get("instances")).hasSize(INSTANCES);
+            silent.awaitReset();
+            streams.close();
+            await().untilAsserted(() -> assertThat(budget.usedBytes()).isZero());
+        }
+    }
+
+    @Test
+    void aLargePollIsStreamedWithTheMemoryOfOnePart() throws Exception {
+        try (Silent silent = new Silent(rest.port())) {
+            silent.ask("/v1/watch:poll?services=payments");
+            await().untilAsserted(
+                            () -> assertThat(rest.door.answers.usedBytes()).isBetween(8_000L, 32_000L));
+
+            JsonNode all = rest.ok(rest.get("/v1/watch:poll?services=payments"));
+
+            assertThat(all.findValues("instance_id")).hasSize(INSTANCES).doesNotHaveDuplicates();
+            assertThat(all.get("revision").asLong()).isEqualTo(rest.revision());
+            assertThat(all.get("cluster_id").asText()).isEqualTo("local");
+            await().untilAsserted(
+                            () -> assertThat(rest.door.answers.usedBytes()).isLessThan(32_000L));
         }
     }
 

@@ -1,0 +1,37 @@
+package io.serviceregistry.node.connection;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/** The memory that one kind of response uses, and the calls that wait for it. Callers take turns. Guarded by the lock of the budget. */
+final class MemoryQueue {
+    /** A position in the queue. A caller gets one ticket per round. */
+    record Ticket(Reservation owner, long bytes, long round, long number, long sinceNanos, Runnable onGrant) {}
+
+    final NavigableSet<Ticket> waiting =
+            new TreeSet<>(Comparator.comparingLong(Ticket::round).thenComparingLong(Ticket::number));
+    long usedBytes;
+
+    private final Map<String, Long> lastRounds = new HashMap<>();
+    private long round;
+    private long tickets;
+
+    Ticket newTicket(Reservation owner, String caller, long bytes, long nowNanos, Runnable onGrant) {
+        long next = lastRounds.merge(caller, round + 1, (last, first) -> Math.max(last + 1, first));
+        return new Ticket(owner, bytes, next, tickets++, nowNanos, onGrant);
+    }
+
+    Ticket removeFirst() {
+        Ticket first = waiting.first();
+        waiting.remove(first);
+        round = Math.max(round, first.round());
+        return first;
+    }
+
+    void forgetIdleCallers() {
+        lastRounds.values().removeIf(last -> last <= round || waiting.isEmpty());
+    }
+}

@@ -1,0 +1,292 @@
+package io.serviceregistry.node.connection;
+
+import static io.serviceregistry.node.connection.ResponseBudget.UNCOUNTED_BYTES;
+
+import io.serviceregistry.node.connection.MemoryQueue.Ticket;
+import io.serviceregistry.node.connection.ResponseBudget.Shared;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call's part of the {@link ResponseBudget}. The call reserves an estimate before it builds a response, {@linkplain #charge charges} the
+ * real size when it sends it, and {@linkplain #close closes} the reservation when it ends. Thread-safe; the state is guarded by the budget.
+ */
+public final class Reservation implements AutoCloseable {
+    final Runnable disconnect;
+    long progressNanos;
+    boolean disconnected;
+
+    private final ResponseBudget budget;
+    private final String caller;
+    private final AtomicInteger callsOfConnection;
+    private final int objectBytes;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** False until it first uses the budget: most calls never take its lock. */
+    private volatile boolean used;
+
+    private MemoryQueue queue;
+    private @Nullable Ticket ticket;
+    private @Nullable Shared shared;
+    private long reservedBytes;
+    private long unreadBytes;
+    private long readBytes;
+    private boolean expired;
+
+    Reservation(
+            ResponseBudget budget,
+            String caller,
+            AtomicInteger callsOfConnection,
+            int objectBytes,
+            Runnable disconnect) {
+        this.budget = budget;
+        this.caller = caller;
+        this.callsOfConnection = callsOfConnection;
+        this.disconnect = disconnect;
+        this.queue = budget.small;
+        this.objectBytes = objectBytes;
+        budget.callBytes.addAndGet(objectBytes);
+        callsOfConnection.incrementAndGet();
+    }
+
+    public ResponseBudget budget() {
+        return budget;
+    }
+
+    /** Another reservation of the same caller, for a response that is built on behalf of several calls. */
+    public Reservation sibling() {
+        return budget.open(caller, () -> {});
+    }
+
+    /** Builds a response on this thread if its memory is free, and otherwise later. Never completes if the call ends first. */
+    public <T> CompletableFuture<T> build(long estimatedBytes, Supplier<T> response) {
+        return build(queueFor(estimatedBytes), estimatedBytes, response, new CompletableFuture<>());
+    }
+
+    /** The same for a response that is sent in parts of this size. */
+    public <T> CompletableFuture<T> buildPart(long bytes, Supplier<T> response) {
+        return build(budget.streams, bytes, response, new CompletableFuture<>());
+    }
+
+    private <T> CompletableFuture<T> build(
+            MemoryQueue wanted, long bytes, Supplier<T> response, CompletableFuture<T> built) {
+        try {
+            Runnable again = () -> {
+                var unused = build(wanted, bytes, response, built);
+            };
+            if (tryReserve(wanted, bytes, again)) {
+                built.complete(response.get());
+            }
+        } catch (RuntimeException e) {
+            built.completeExceptionally(e);
+        }
+        return built;
+    }
+
+    /**
+     * Reserves memory for a whole response. If it returns false, the call waits, and must try again when {@code onGrant} runs.
+     *
+     * @throws ResponseBudgetException if the call has waited too long
+     */
+    public boolean tryReserve(long bytes, Runnable onGrant) {
+        return tryReserve(queueFor(bytes), bytes, onGrant);
+    }
+
+    /** The same for the next part of a stream; never throws. */
+    public boolean tryReservePart(long bytes, Runnable onGrant) {
+        return tryReserve(budget.streams, bytes, onGrant);
+    }
+
+    private boolean tryReserve(MemoryQueue wanted, long bytes, Runnable onGrant) {
+        if (bytes <= UNCOUNTED_BYTES) {
+            return true;
+        }
+        used = true;
+        boolean reserved;
+        synchronized (budget) {
+            Ticket former = ticket;
+            if (closed.get() || isWaiting()) {
+                return false;
+            }
+            if (expired) {
+                throw exhausted();
+            }
+            // A grant is checked again, because responses that were built since may be far larger than their estimates.
+            boolean granted = reservedBytes > 0;
+            update(wanted, 0, unreadBytes);
+            reserved = granted
+                    ? budget.fits(wanted, bytes, budget.maxBytes / 8)
+                    : wanted.waiting.isEmpty() && budget.fits(wanted, bytes, 0);
+            if (reserved) {
+                ticket = null;
+                grant(wanted, bytes);
+            } else {
+                ticket = granted && former != null
+                        ? former
+                        : wanted.newTicket(this, caller, bytes, budget.clock.monotonicNanos(), onGrant);
+                wanted.waiting.add(ticket);
+            }
+        }
+        budget.dispatch();
+        return reserved;
+    }
+
+    /** Raises the estimate of a response that is being built. Does nothing if no memory was reserved for it. */
+    public void growTo(long bytes) {
+        if (used) {
+            synchronized (budget) {
+                update(queue, reservedBytes == 0 ? 0 : Math.max(reservedBytes, bytes), unreadBytes);
+            }
+        }
+    }
+
+    /**
+     * Counts data that is about to be sent, in place of its estimate.
+     *
+     * @throws ResponseBudgetException if the call has ended, or if it reserved nothing and the budget is far overdrawn. The responses of
+     *     writes and renewals cannot wait, so they may overdraw it
+     */
+    public void charge(long bytes) {
+        if (bytes <= UNCOUNTED_BYTES && !used) {
+            return;
+        }
+        used = true;
+        synchronized (budget) {
+            boolean counted = reservedBytes + unreadBytes > 0 || isWaiting();
+            MemoryQueue charged = counted ? queue : queueFor(bytes);
+            boolean fits = reservedBytes > 0 || budget.fits(charged, bytes, budget.maxBytes / 4);
+            if (bytes > UNCOUNTED_BYTES && (closed.get() || !fits)) {
+                throw exhausted();
+            }
+            update(charged, 0, unreadBytes + (bytes > UNCOUNTED_BYTES ? bytes : 0));
+            if (unreadBytes > 0 && budget.sending.add(this)) {
+                progressNanos = budget.clock.monotonicNanos();
+            }
+        }
+        budget.dispatch();
+    }
+
+    /** Records that a part of the charged data was read. Reading a quarter of the memory that the call holds counts as progress. */
+    public void read(long bytes) {
+        if (used) {
+            synchronized (budget) {
+                readBytes += bytes;
+                if (4 * readBytes >= unreadBytes + sharedBytes() && budget.sending.remove(this)) {
+                    readBytes = 0;
+                    progressNanos = budget.clock.monotonicNanos();
+                    budget.sending.add(this);
+                }
+            }
+        }
+    }
+
+    /** Records that all charged data of a stream was read. */
+    public void drained() {
+        if (used) {
+            synchronized (budget) {
+                update(queue, reservedBytes, 0);
+                budget.sending.remove(this);
+            }
+            budget.dispatch();
+        }
+    }
+
+    /** Caches a response that this reservation has built, and holds it in place of its estimate. */
+    public void publish(Object key, Object response, long bytes) {
+        synchronized (budget) {
+            // The readers of a small response wait in the small queue, so the response itself must not fill that queue.
+            Shared built = new Shared(response, bytes, bytes <= 2 * ResponseBudget.CHUNK_BYTES ? budget.large : queue);
+            budget.cache(key, built);
+            update(queue, 0, unreadBytes);
+            hold(built);
+        }
+    }
+
+    /** Returns the cached response of a key if it is acceptable, and holds it until the call ends. */
+    public <T> Optional<T> share(Object key, Class<T> type, Predicate<T> acceptable) {
+        synchronized (budget) {
+            Optional<Shared> found =
+                    Optional.ofNullable(budget.findCached(key)).filter(each -> acceptable.test(type.cast(each.value)));
+            found.ifPresent(this::hold);
+            return found.map(response -> type.cast(response.value));
+        }
+    }
+
+    /** Frees all memory of the call. Idempotent. */
+    @Override
+    public void close() {
+        if (closed.getAndSet(true)) {
+            return;
+        }
+        budget.callBytes.addAndGet(-objectBytes);
+        callsOfConnection.decrementAndGet();
+        if (used) {
+            synchronized (budget) {
+                expire();
+                hold(null);
+                update(queue, 0, 0);
+                budget.sending.remove(this);
+            }
+            budget.dispatch();
+        }
+    }
+
+    void grant(MemoryQueue from, long bytes) {
+        update(from, bytes, unreadBytes);
+    }
+
+    void expire() {
+        Optional.ofNullable(ticket).ifPresent(queue.waiting::remove);
+        ticket = null;
+        expired = true;
+    }
+
+    /** The memory of one kind that a disconnect frees; readers split the bytes of a shared response. */
+    long bytesIn(MemoryQueue kind) {
+        return (queue.equals(kind) ? unreadBytes : 0)
+                + (shared != null && shared.queue.equals(kind) ? sharedBytes() : 0);
+    }
+
+    private boolean isWaiting() {
+        return ticket != null && queue.waiting.contains(ticket);
+    }
+
+    private long sharedBytes() {
+        return shared == null ? 0 : shared.bytes / shared.readers + 1;
+    }
+
+    private void hold(@Nullable Shared response) {
+        used = true;
+        if (shared != null) {
+            budget.addReaders(shared, -1);
+        }
+        shared = closed.get() ? null : response;
+        if (shared != null) {
+            budget.addReaders(shared, 1);
+        }
+    }
+
+    private void update(MemoryQueue to, long reserved, long unread) {
+        queue.usedBytes -= reservedBytes + unreadBytes;
+        queue = to;
+        reservedBytes = reserved;
+        unreadBytes = unread;
+        queue.usedBytes += reserved + unread;
+    }
+
+    private MemoryQueue queueFor(long bytes) {
+        return bytes <= ResponseBudget.SMALL_BYTES ? budget.small : budget.large;
+    }
+
+    private ResponseBudgetException exhausted() {
+        return new ResponseBudgetException(
+                "unread responses fill the response memory of " + budget.maxBytes
+                        + " bytes: request fewer instances at a time, or retry later",
+                budget.maxBytes);
+    }
+}

@@ -1,0 +1,248 @@
+package io.serviceregistry.node.connection;
+
+import io.serviceregistry.node.connection.MemoryQueue.Ticket;
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory for the responses of all protocols, from before they are built until they have been read. Each call has a {@link Reservation}.
+ * Thread-safe, never blocks.
+ *
+ * <p>If memory is short, the budget first drops cached responses, then makes calls wait, and last disconnects the slowest readers.
+ *
+ * <p>Small responses, large responses and stream buffers wait in separate queues, and each kind is guaranteed an eighth of the budget. So
+ * slow watchers do not delay lookups, and shared responses cannot use up the buffers that are needed to send them.
+ */
+public final class ResponseBudget {
+    /** A response up to this size is part of the cost of its call, and never waits: renewals, errors, most watch events. */
+    public static final int UNCOUNTED_BYTES = 1 << 10;
+
+    /** The most of a shared response that is copied for one reader at a time. */
+    public static final int CHUNK_BYTES = 32 << 10;
+
+    /** A reader that makes no progress for this long is disconnected if other calls need its memory. */
+    public static final Duration GRACE = Duration.ofSeconds(5);
+
+    /** A reader that makes no progress for this long is always disconnected. */
+    public static final Duration MAX_STALL = Duration.ofMinutes(2);
+
+    /** A read that waits keeps its view of the state alive, so it fails after this time. Streams wait without a limit. */
+    public static final Duration MAX_WAIT = Duration.ofMinutes(1);
+
+    /** Enough for a renewal response that names each of the 10,000 leases of its request. */
+    static final int SMALL_BYTES = 128 << 10;
+
+    /** A response that is counted once, however many calls send it. It is cached while no call needs its memory. */
+    static final class Shared {
+        final Object value;
+        final long bytes;
+        final MemoryQueue queue;
+        int readers;
+        boolean cached = true;
+
+        Shared(Object value, long bytes, MemoryQueue queue) {
+            this.value = value;
+            this.bytes = bytes;
+            this.queue = queue;
+        }
+    }
+
+    final long maxBytes;
+    final Executor executor;
+    final Clock clock;
+    final AtomicLong callBytes = new AtomicLong();
+
+    // Guarded by this.
+    final MemoryQueue small = new MemoryQueue();
+    final MemoryQueue large = new MemoryQueue();
+    final MemoryQueue streams = new MemoryQueue();
+
+    /** Calls with unread data, the longest without progress first. */
+    final Set<Reservation> sending = new LinkedHashSet<>();
+
+    private final List<MemoryQueue> queues = List.of(small, large, streams);
+    private final Map<Object, Shared> cache = new LinkedHashMap<>(16, 0.75f, true);
+    private final long maxCallBytes;
+    private long idleCacheBytes;
+    private long disconnects;
+
+    /** {@code executor} continues the calls that have waited, and builds their responses. */
+    public ResponseBudget(long maxBytes, long maxCallBytes, Executor executor, Clock clock) {
+        this.maxBytes = maxBytes;
+        this.maxCallBytes = maxCallBytes;
+        this.executor = executor;
+        this.clock = clock;
+    }
+
+    /**
+     * Admits a call, whose objects take memory even without a response. Beyond the limit there is a reserve for the only call of a
+     * connection, so that one client cannot lock out all others, and a further one for calls with priority.
+     *
+     * @param objectBytes the heap that an open call of this protocol takes
+     * @param priority true for a call that may renew a lease, and for a health probe
+     * @param disconnect ends the call; must not block
+     * @throws ResponseBudgetException if too many calls are open
+     */
+    public Reservation admit(Seat connection, int objectBytes, boolean priority, Runnable disconnect) {
+        long reserve = priority ? maxCallBytes / 8 : connection.calls.get() == 0 ? maxCallBytes / 16 : 0;
+        if (callBytes.get() >= maxCallBytes + reserve) {
+            throw new ResponseBudgetException(
+                    "the open calls of this node take " + maxCallBytes + " bytes already", maxCallBytes);
+        }
+        return new Reservation(this, connection.address().getHostAddress(), connection.calls, objectBytes, disconnect);
+    }
+
+    /** A reservation that does not count as a call: for a shared response, or for a whole DNS connection. */
+    public Reservation open(String caller, Runnable disconnect) {
+        return new Reservation(this, caller, new AtomicInteger(), 0, disconnect);
+    }
+
+    /** Throws {@link ResponseBudgetException} if a response is larger than half of the budget. */
+    public void requireSize(long bytes) {
+        if (bytes > maxBytes / 2) {
+            throw new ResponseBudgetException(
+                    "the response has more than " + maxBytes / 2
+                            + " bytes: request fewer instances at a time, or give the node more heap",
+                    maxBytes / 2);
+        }
+    }
+
+    /** The bytes that are reserved or unread, without cached responses that no call is sending. */
+    public synchronized long usedBytes() {
+        return small.usedBytes + large.usedBytes + streams.usedBytes;
+    }
+
+    public synchronized int waiting() {
+        return small.waiting.size() + large.waiting.size() + streams.waiting.size();
+    }
+
+    public synchronized long disconnects() {
+        return disconnects;
+    }
+
+    /** Disconnects slow readers and fails reads that have waited too long. To be called about once a second. */
+    public void tick() {
+        List<Runnable> actions = new ArrayList<>();
+        synchronized (this) {
+            long nowNanos = clock.monotonicNanos();
+            for (MemoryQueue queue : queues) {
+                for (Ticket ticket : List.copyOf(queue.waiting)) {
+                    if (queue != streams && nowNanos - ticket.sinceNanos() >= MAX_WAIT.toNanos()) {
+                        ticket.owner().expire();
+                        actions.add(ticket.onGrant());
+                    }
+                }
+                queue.forgetIdleCallers();
+                disconnectSlowest(queue, nowNanos, actions);
+            }
+        }
+        run(actions);
+        dispatch();
+    }
+
+    private void disconnectSlowest(MemoryQueue queue, long nowNanos, List<Runnable> actions) {
+        long wanted = queue.waiting.stream().mapToLong(Ticket::bytes).sum();
+        // Without waiting calls, only an overdraft is reclaimed: writes and renewals need it.
+        long missing = queue.usedBytes + wanted - (wanted > 0 ? limit(queue) : limit(queue) + maxBytes / 8);
+        for (Reservation reader : sending) {
+            long stalledNanos = nowNanos - reader.progressNanos;
+            long bytes = reader.bytesIn(queue);
+            if (stalledNanos < GRACE.toNanos()) {
+                return;
+            }
+            if (!reader.disconnected && bytes > 0 && (missing > 0 || stalledNanos >= MAX_STALL.toNanos())) {
+                reader.disconnected = true;
+                disconnects++;
+                actions.add(reader.disconnect);
+            }
+            missing -= reader.disconnected ? bytes : 0; // it stays counted until its call has ended
+        }
+    }
+
+    /** Gives free memory to the calls that wait. To be called without the lock. */
+    void dispatch() {
+        List<Runnable> granted = new ArrayList<>();
+        synchronized (this) {
+            for (MemoryQueue queue : queues) {
+                while (!queue.waiting.isEmpty()
+                        && fits(queue, queue.waiting.first().bytes(), 0)) {
+                    Ticket first = queue.removeFirst();
+                    first.owner().grant(queue, first.bytes());
+                    granted.add(first.onGrant());
+                }
+            }
+            trimCache();
+        }
+        run(granted);
+    }
+
+    private void run(List<Runnable> actions) {
+        try {
+            actions.forEach(executor::execute);
+        } catch (RejectedExecutionException e) {
+            // The node is stopping, and closes all connections.
+        }
+    }
+
+    /** A response that exceeds the limit of its kind is sent alone. */
+    boolean fits(MemoryQueue queue, long bytes, long overdraft) {
+        return queue.usedBytes == 0 || queue.usedBytes + bytes <= limit(queue) + overdraft;
+    }
+
+    private long limit(MemoryQueue queue) {
+        long guaranteed = maxBytes / 8;
+        // Large responses are on the heap, as open calls are; the other kinds are mostly in direct memory.
+        long free = maxBytes - (queue.equals(large) ? Math.min(maxBytes / 2, callBytes.get() / 3) : 0);
+        for (MemoryQueue other : queues) {
+            free -= other.equals(queue) ? 0 : Math.max(guaranteed, other.usedBytes);
+        }
+        return Math.max(guaranteed, free);
+    }
+
+    @Nullable
+    Shared findCached(Object key) {
+        return cache.get(key);
+    }
+
+    void cache(Object key, Shared response) {
+        idleCacheBytes += response.bytes;
+        Optional.ofNullable(cache.put(key, response)).ifPresent(this::uncache);
+    }
+
+    /** Moves a shared response between the cache and the used memory when its first reader comes or its last one goes. */
+    void addReaders(Shared response, int count) {
+        int change = Integer.signum(response.readers + count) - Integer.signum(response.readers);
+        response.readers += count;
+        response.queue.usedBytes += change * response.bytes;
+        idleCacheBytes -= response.cached ? change * response.bytes : 0;
+    }
+
+    private void trimCache() {
+        long allowed = Math.max(0, Math.min(maxBytes / 2, maxBytes - usedBytes()));
+        for (Iterator<Shared> oldest = cache.values().iterator(); idleCacheBytes > allowed; ) {
+            Shared response = oldest.next();
+            if (response.readers == 0) {
+                uncache(response);
+                oldest.remove();
+            }
+        }
+    }
+
+    private void uncache(Shared response) {
+        response.cached = false;
+        idleCacheBytes -= response.readers == 0 ? response.bytes : 0;
+    }
+}

@@ -1,0 +1,132 @@
+package io.serviceregistry.node.http;
+
+import static io.serviceregistry.node.connection.ResponseBudget.CHUNK_BYTES;
+
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import io.serviceregistry.node.connection.Reservation;
+import io.serviceregistry.node.connection.ResponseBudget;
+import io.serviceregistry.node.connection.ResponseBudgetException;
+import io.serviceregistry.node.door.Entrance;
+import io.serviceregistry.node.door.Failures.Kind;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Gives each request a {@link Reservation}. Routes with large responses use {@link #build} and {@link #send}; any other response is charged
+ * when it is written. The library requests the next chunk of a response when the previous one has been written to the socket.
+ */
+public final class BudgetedResponses implements HttpRoutes {
+    private static final AttributeKey<Reservation> RESERVATION =
+            AttributeKey.valueOf(BudgetedResponses.class, "RESERVATION");
+    private static final AttributeKey<Boolean> CHARGED = AttributeKey.valueOf(BudgetedResponses.class, "CHARGED");
+
+    /** The heap of an open event stream or blocking query, as measured. */
+    private static final int REQUEST_BYTES = 12 << 10;
+
+    private final ResponseBudget budget;
+
+    public BudgetedResponses(ResponseBudget budget) {
+        this.budget = budget;
+    }
+
+    public static Reservation reservation(ServiceRequestContext ctx) {
+        return Objects.requireNonNull(ctx.attr(RESERVATION));
+    }
+
+    /** Builds a response once its memory is reserved. */
+    public static CompletableFuture<HttpResponse> build(
+            ServiceRequestContext ctx, long estimatedBytes, Supplier<HttpResponse> response) {
+        return reservation(ctx).build(estimatedBytes, response);
+    }
+
+    /** Builds and sends a body for this request alone. */
+    public static HttpResponse send(ServiceRequestContext ctx, ResponseHeaders headers, ResponseBody.Writer content) {
+        try {
+            return send(ctx, headers, ResponseBody.of(reservation(ctx), content));
+        } catch (ResponseBudgetException e) {
+            // Also for a write, which has been applied and must not be reported as rejected.
+            return Problems.response(e, Kind.READ).toHttpResponse();
+        }
+    }
+
+    public static HttpResponse send(ServiceRequestContext ctx, ResponseHeaders headers, ResponseBody body) {
+        charge(ctx, body.length());
+        return body.toResponse(headers);
+    }
+
+    /** Sends a body that the request's reservation holds as a shared one. Only the chunk in transit is charged to the request. */
+    public static CompletableFuture<HttpResponse> sendShared(
+            ServiceRequestContext ctx, ResponseHeaders headers, ResponseBody body) {
+        Supplier<HttpResponse> response = () -> {
+            charge(ctx, Math.min(body.length(), CHUNK_BYTES));
+            return body.toResponse(headers);
+        };
+        ctx.clearRequestTimeout();
+        return body.length() <= CHUNK_BYTES
+                ? reservation(ctx).build(body.length(), response)
+                : reservation(ctx).buildPart(CHUNK_BYTES, response);
+    }
+
+    /** Charges data that a route is about to write. From here on, the budget decides how long the reader may take. */
+    public static void charge(ServiceRequestContext ctx, long bytes) {
+        reservation(ctx).charge(bytes);
+        if (bytes > ResponseBudget.UNCOUNTED_BYTES && ctx.setAttr(CHARGED, true) == null) {
+            ctx.clearRequestTimeout();
+        }
+    }
+
+    @Override
+    public void addTo(ServerBuilder server) {
+        server.decorator(this::serve);
+    }
+
+    private HttpResponse serve(HttpService route, ServiceRequestContext ctx, HttpRequest request) throws Exception {
+        Channel connection = Objects.requireNonNull(ctx.log().partial().channel());
+        Reservation reservation;
+        try {
+            reservation = budget.admit(
+                    Entrance.seatOf(connection),
+                    REQUEST_BYTES,
+                    request.method() != HttpMethod.GET || SeatedRequests.ALWAYS.contains(ctx.path()),
+                    () -> disconnect(ctx, connection));
+        } catch (ResponseBudgetException e) {
+            // Without a body, which a client could leave unread to keep the request open.
+            return HttpResponse.of(ResponseHeaders.builder(HttpStatus.SERVICE_UNAVAILABLE)
+                    .add("retry-after", "1")
+                    .endOfStream(true)
+                    .build());
+        }
+        ctx.setAttr(RESERVATION, reservation);
+        var unused = ctx.log().whenComplete().thenRun(reservation::close);
+        return route.serve(ctx, request).peekData(data -> {
+            if (ctx.hasAttr(CHARGED)) {
+                reservation.read(data.length());
+            } else {
+                reservation.charge(data.length());
+            }
+        });
+    }
+
+    /** The library cannot reset a response after its last chunk, and a reset waits behind unread data. Then the connection is closed. */
+    private static void disconnect(ServiceRequestContext ctx, Channel connection) {
+        ctx.timeoutNow();
+        Runnable close = () -> {
+            if (!ctx.log().isComplete()) {
+                connection.unsafe().close(connection.voidPromise());
+            }
+        };
+        long delayNanos = ctx.sessionProtocol().isMultiplex() ? ResponseBudget.GRACE.toNanos() : 0;
+        var unused = connection.eventLoop().schedule(close, delayNanos, TimeUnit.NANOSECONDS);
+    }
+}

@@ -1,0 +1,172 @@
+package io.serviceregistry.node.http;
+
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.connection.Reservation;
+import io.serviceregistry.node.connection.ResponseBudgetException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds a response once for all requests with the same key, and caches it in the response budget. Requests that wait together get the newest
+ * version that any of them needs. Thread-safe, never blocks.
+ */
+public final class SharedResponses {
+    /** The objects of a cache entry, without its key and body. */
+    private static final int ENTRY_BYTES = 1 << 10;
+
+    /** A response that is still to be written. */
+    public record Content(long version, ResponseHeaders headers, ResponseBody.Writer body) {}
+
+    /** A built response. */
+    public record Response(long version, ResponseHeaders headers, ResponseBody body) {}
+
+    /** A cached response, or the cached reason why there is none: it is too large. */
+    private record Entry(
+            long version,
+            @Nullable Response response,
+            @Nullable RuntimeException failure) {
+        void complete(CompletableFuture<Response> result) {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else {
+                result.complete(response);
+            }
+        }
+    }
+
+    private record Request(Reservation reservation, long version, long estimatedBytes, Supplier<Content> content) {}
+
+    private record Build(Reservation memory, Map<CompletableFuture<Response>, Request> waiting) {}
+
+    private final Executor thread;
+    private final Map<Object, Build> builds = new HashMap<>();
+
+    /** Responses are built on {@code thread}, one at a time. */
+    public SharedResponses(Executor thread) {
+        this.thread = thread;
+    }
+
+    /** Returns a response of at least this version, for {@link BudgetedResponses#sendShared}. */
+    public CompletableFuture<Response> get(
+            ServiceRequestContext ctx, Object key, long version, long estimatedBytes, Supplier<Content> content) {
+        CompletableFuture<Response> result =
+                get(BudgetedResponses.reservation(ctx), key, version, estimatedBytes, content);
+        if (!result.isDone()) {
+            var unused = ctx.log()
+                    .whenComplete()
+                    .thenRun(() -> result.completeExceptionally(new RejectedExecutionException("the caller has gone")));
+        }
+        return result;
+    }
+
+    /** {@code reservation} holds the response. Completing the future withdraws the request. */
+    CompletableFuture<Response> get(
+            Reservation reservation, Object key, long version, long estimatedBytes, Supplier<Content> content) {
+        CompletableFuture<Response> result = new CompletableFuture<>();
+        findCached(key, reservation, version)
+                .ifPresentOrElse(
+                        entry -> entry.complete(result),
+                        () -> enqueue(key, new Request(reservation, version, estimatedBytes, content), result));
+        return result;
+    }
+
+    private static Optional<Entry> findCached(Object key, Reservation reservation, long version) {
+        return reservation.share(key, Entry.class, entry -> entry.version() >= version);
+    }
+
+    private void enqueue(Object key, Request request, CompletableFuture<Response> result) {
+        Build build;
+        boolean first;
+        synchronized (this) {
+            first = !builds.containsKey(key);
+            build = builds.computeIfAbsent(
+                    key, any -> new Build(request.reservation().sibling(), new LinkedHashMap<>()));
+            build.waiting().put(result, request);
+        }
+        var unused = result.whenComplete((response, failure) -> withdraw(key, build, result));
+        if (first) {
+            schedule(key, build);
+        }
+    }
+
+    private void withdraw(Object key, Build build, CompletableFuture<Response> result) {
+        boolean abandoned;
+        synchronized (this) {
+            build.waiting().remove(result);
+            abandoned = build.waiting().isEmpty() && builds.remove(key, build);
+        }
+        if (abandoned) {
+            build.memory().close();
+        }
+    }
+
+    private void schedule(Object key, Build build) {
+        try {
+            thread.execute(() -> run(key, build));
+        } catch (RuntimeException e) {
+            fail(key, build, e);
+        }
+    }
+
+    private void run(Object key, Build build) {
+        try {
+            Optional<Request> newest = findNewest(build);
+            if (newest.isPresent()
+                    && build.memory().tryReserve(newest.get().estimatedBytes(), () -> schedule(key, build))) {
+                serve(key, build);
+            }
+        } catch (RuntimeException e) {
+            fail(key, build, e);
+        }
+    }
+
+    /** The build holds the entry until all requests do, so it cannot be evicted in between. */
+    private void serve(Object key, Build build) {
+        Map<CompletableFuture<Response>, Request> waiting = detach(key, build);
+        try (Reservation memory = build.memory()) {
+            findNewest(build).ifPresent(newest -> {
+                if (findCached(key, memory, newest.version()).isEmpty()) {
+                    publish(key, newest.content().get(), memory);
+                }
+                waiting.forEach((result, request) -> findCached(key, request.reservation(), Long.MIN_VALUE)
+                        .orElseThrow()
+                        .complete(result));
+            });
+        }
+    }
+
+    private static void publish(Object key, Content content, Reservation memory) {
+        long bytes = ENTRY_BYTES + 2L * key.toString().length();
+        try {
+            ResponseBody body = ResponseBody.of(memory, content.body());
+            Response response = new Response(content.version(), content.headers(), body);
+            memory.publish(key, new Entry(content.version(), response, null), bytes + body.length());
+        } catch (ResponseBudgetException tooLarge) {
+            memory.publish(key, new Entry(content.version(), null, tooLarge), bytes);
+        }
+    }
+
+    private void fail(Object key, Build build, RuntimeException failure) {
+        build.memory().close();
+        detach(key, build).keySet().forEach(result -> result.completeExceptionally(failure));
+    }
+
+    private synchronized Optional<Request> findNewest(Build build) {
+        return build.waiting().values().stream().max(Comparator.comparingLong(Request::version));
+    }
+
+    /** Later requests start another build. */
+    private synchronized Map<CompletableFuture<Response>, Request> detach(Object key, Build build) {
+        builds.remove(key, build);
+        return new LinkedHashMap<>(build.waiting());
+    }
+}

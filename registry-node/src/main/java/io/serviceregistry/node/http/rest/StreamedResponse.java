@@ -1,0 +1,99 @@
+package io.serviceregistry.node.http.rest;
+
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpResponseWriter;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.connection.Reservation;
+import io.serviceregistry.node.connection.ResponseBudgetException;
+import io.serviceregistry.node.door.SchemaCalls;
+import io.serviceregistry.node.http.BudgetedResponses;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response of a watch, written one part at a time. It is ready for the next part when the previous one has been written to the socket, so a
+ * slow reader holds one part; the rest waits in the change log. Thread-safe.
+ */
+abstract class StreamedResponse implements SchemaCalls.Reader {
+    final ServiceRequestContext ctx;
+
+    private final ResponseHeaders headers;
+    private final CompletableFuture<HttpResponse> started = new CompletableFuture<>();
+    private final HttpResponse response = HttpResponse.of(started);
+    private volatile SchemaCalls.@Nullable Stream stream;
+    private volatile @Nullable HttpResponseWriter writer;
+    private volatile boolean sending;
+
+    StreamedResponse(ServiceRequestContext ctx, ResponseHeaders headers) {
+        this.ctx = ctx;
+        this.headers = headers;
+    }
+
+    HttpResponse response() {
+        return response;
+    }
+
+    /** Called once, on the event loop of the request, with the stream that this object reads. */
+    void begin(SchemaCalls.Stream opened) {
+        stream = opened;
+        var unused = response.whenComplete().handle((done, failure) -> {
+            opened.cancel();
+            return done;
+        });
+        wake();
+    }
+
+    private void wake() {
+        SchemaCalls.Stream opened = stream;
+        if (opened != null && isReady()) {
+            opened.ready();
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        return !sending;
+    }
+
+    boolean isStarted() {
+        return started.isDone();
+    }
+
+    /** Sends a complete response instead of a stream. */
+    void respond(HttpResponse whole) {
+        sending = true;
+        started.complete(whole);
+    }
+
+    /** Writes a part, after the headers if it is the first. A part for a reader that has gone is dropped. */
+    void write(String part, boolean last) {
+        HttpResponseWriter out = writer;
+        if (out == null) {
+            out = HttpResponse.streaming();
+            var unused = out.tryWrite(headers);
+            writer = out;
+            started.complete(out);
+        }
+        sending = true;
+        HttpData data = HttpData.ofUtf8(part);
+        try {
+            BudgetedResponses.charge(ctx, data.length());
+        } catch (ResponseBudgetException e) {
+            out.abort(e);
+            return;
+        }
+        var unused = out.tryWrite(data);
+        if (last) {
+            out.close();
+            return;
+        }
+        Reservation reservation = BudgetedResponses.reservation(ctx);
+        var unusedToo = out.whenConsumed().thenRun(() -> {
+            reservation.drained();
+            sending = false;
+            wake();
+        });
+    }
+}

@@ -1,0 +1,157 @@
+package io.serviceregistry.node.rpc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.Context.CancellableContext;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCall.Listener;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
+import io.grpc.StatusRuntimeException;
+import io.serviceregistry.node.connection.Reservation;
+import io.serviceregistry.node.connection.ResponseBudget;
+import io.serviceregistry.node.connection.ResponseBudgetException;
+import io.serviceregistry.node.door.Failures;
+import io.serviceregistry.node.door.UntakenBytes;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Gives each call a {@link Reservation}, and charges its messages until they have been read: gRPC copies a whole message into its buffers.
+ * To be added to a server both as an interceptor and as a tracer.
+ */
+final class BudgetedCalls extends ServerStreamTracer.Factory implements ServerInterceptor {
+    /** Cancels a call. The server resets a stream only if its context is cancelled with a timeout. */
+    static final Context.Key<CancellableContext> CALL = Context.key("call");
+
+    static final Context.Key<Reservation> RESERVATION = Context.key("reservation");
+
+    /** A stream is ready while fewer bytes are unread, and these are not counted. gRPC's default is 32 KiB for each stream. */
+    private static final int READY_BYTES = 2 << 10;
+
+    /** The heap of an open watch, as measured. */
+    private static final int CALL_BYTES = 3 << 10;
+
+    private final ResponseBudget budget;
+
+    BudgetedCalls(ResponseBudget budget) {
+        this.budget = budget;
+    }
+
+    /** The reservation of this thread's call. */
+    static Reservation reservation() {
+        return Objects.requireNonNull(RESERVATION.get());
+    }
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
+        return new ServerStreamTracer() {
+            @Override
+            public Context filterContext(Context context) {
+                CancellableContext call = context.withCancellation();
+                return call.withValue(CALL, call);
+            }
+        };
+    }
+
+    @Override
+    public <Q, R> Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        CancellableContext context = CALL.get();
+        UntakenBytes connection = Objects.requireNonNull(call.getAttributes().get(ClientConnections.UNTAKEN));
+        Runnable disconnect = () -> {
+            context.cancel(new TimeoutException("the response was not read"));
+            var unused = connection.reset();
+        };
+        Reservation reservation;
+        try {
+            reservation = budget.admit(
+                    Objects.requireNonNull(call.getAttributes().get(ClientConnections.SEAT)),
+                    CALL_BYTES,
+                    CallThreads.isRenewal(call.getMethodDescriptor().getFullMethodName()),
+                    disconnect);
+        } catch (ResponseBudgetException e) {
+            StatusRuntimeException full = StatusMapper.toStatus(e, Failures.Kind.WRITE);
+            call.close(full.getStatus(), full.getTrailers());
+            return new Listener<>() {};
+        }
+        ChargedCall<Q, R> charged = new ChargedCall<>(call, reservation, disconnect);
+        Context withReservation = Context.current().withValue(RESERVATION, reservation);
+        Listener<Q> listener;
+        try {
+            listener = Contexts.interceptCall(withReservation, charged, headers, next);
+        } catch (RuntimeException e) {
+            reservation.close();
+            throw e;
+        }
+        return new SimpleForwardingServerCallListener<>(listener) {
+            @Override
+            public void onReady() {
+                charged.releaseIfRead();
+                super.onReady();
+            }
+
+            @Override
+            public void onComplete() {
+                reservation.close();
+                super.onComplete();
+            }
+
+            /** The data of a cancelled call stays in memory until its reset has been written. */
+            @Override
+            public void onCancel() {
+                connection.behind().addListener(written -> reservation.close());
+                super.onCancel();
+            }
+        };
+    }
+
+    private static final class ChargedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        private final Reservation reservation;
+        private final Runnable disconnect;
+        private final boolean streaming;
+        private boolean overdrawn;
+
+        ChargedCall(ServerCall<Q, R> call, Reservation reservation, Runnable disconnect) {
+            super(call);
+            this.reservation = reservation;
+            this.disconnect = disconnect;
+            this.streaming = !call.getMethodDescriptor().getType().serverSendsOneMessage();
+            if (streaming) {
+                call.setOnReadyThreshold(READY_BYTES);
+            }
+        }
+
+        /** A unary call gets a {@link ResponseBudgetException}. A stream is reset, as an error would wait behind its unread messages. */
+        @Override
+        public synchronized void sendMessage(R message) {
+            int bytes = message instanceof ByteString encoded
+                    ? encoded.size()
+                    : ((MessageLite) message).getSerializedSize();
+            if (!streaming) {
+                reservation.charge(bytes);
+                super.sendMessage(message);
+            } else if (!overdrawn) {
+                try {
+                    reservation.charge(isReady() ? bytes : bytes + ResponseBudget.UNCOUNTED_BYTES);
+                    super.sendMessage(message);
+                    releaseIfRead(); // a stream that stays ready is not notified
+                } catch (ResponseBudgetException e) {
+                    overdrawn = true;
+                    disconnect.run();
+                }
+            }
+        }
+
+        synchronized void releaseIfRead() {
+            if (streaming && isReady()) {
+                reservation.drained();
+            }
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.serviceregistry.node.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.Plaintext;
+import io.serviceregistry.node.testkit.ResponseBudgets;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** The budget has 8 MiB, of which one kind of response may use 6. */
+class ResponseBudgetTest {
+    private static final int MIB = 1 << 20;
+
+    private final ManualClock clock = new ManualClock();
+    private final ResponseBudget budget = ResponseBudgets.of(8 * MIB, clock);
+    private final List<String> built = new ArrayList<>();
+    private final List<String> disconnected = new ArrayList<>();
+
+    @Test
+    void aResponseIsBuiltOnlyOnceItsMemoryIsFree() {
+        Reservation first = send("a1", 4 * MIB);
+        send("a2", 4 * MIB);
+        assertThat(built).containsExactly("a1");
+
+        first.close();
+        first.close();
+
+        assertThat(built).containsExactly("a1", "a2");
+        assertThat(budget.usedBytes()).isEqualTo(4 * MIB);
+        assertThat(disconnected).isEmpty();
+    }
+
+    @Test
+    void callersTakeTurns() {
+        Reservation first = send("a1", 6 * MIB);
+        List.of("a2", "a3", "a4", "b1").forEach(name -> send(name, MIB));
+        first.close();
+        assertThat(built).containsExactly("a1", "a2", "b1", "a3", "a4");
+    }
+
+    @Test
+    void largeResponsesDelayNeitherSmallOnesNorStreams() {
+        send("a1", 100 * MIB);
+        send("a2", MIB);
+        send("a3", 10_000);
+        send("a4", 10_000);
+        assertThat(built).containsExactly("a1", "a3", "a4");
+        assertThat(open("a5").tryReservePart(10_000, () -> {})).isTrue();
+    }
+
+    @Test
+    void responsesThatExceedTheirEstimatesStopFurtherBuilds() {
+        Reservation first = send("a0", 6 * MIB);
+        for (int i = 1; i <= 6; i++) {
+            var unused = build(open("a" + i), "a" + i, MIB, 7 * MIB);
+        }
+        first.close();
+        assertThat(built).containsExactly("a0", "a1");
+    }
+
+    @Test
+    void readersAreDisconnectedOnlyIfOthersWaitAndTheSlowestFirst() {
+        Reservation reading = send("a1", 2 * MIB);
+        Reservation slowest = send("a2", 2 * MIB);
+        send("a3", 2 * MIB);
+        clock.advance(ResponseBudget.GRACE);
+        reading.read(MIB);
+        budget.tick();
+        assertThat(disconnected).isEmpty();
+
+        send("b1", 2 * MIB);
+        budget.tick();
+        budget.tick();
+        assertThat(disconnected).containsExactly("a2");
+        assertThat(built).as("the memory is in use until the call has ended").doesNotContain("b1");
+
+        slowest.close();
+        assertThat(built).contains("b1");
+    }
+
+    @Test
+    void aReaderIsNotBlamedForTheTimeThatItWaited() {
+        Reservation others = ResponseBudgets.fillLarge(budget);
+        send("a1", 6 * MIB);
+        send("a2", 6 * MIB);
+        clock.advance(ResponseBudget.GRACE);
+        others.close();
+        budget.tick();
+        assertThat(disconnected).isEmpty();
+    }
+
+    @Test
+    void nothingWaitsOrStallsForever() {
+        send("a1", 6 * MIB).read(MIB);
+        clock.advance(ResponseBudget.MAX_STALL);
+        budget.tick();
+        assertThat(disconnected).containsExactly("a1");
+
+        CompletableFuture<Boolean> waiting = build(open("a2"), "a2", MIB, MIB);
+        clock.advance(ResponseBudget.MAX_WAIT);
+        budget.tick();
+        assertThat(waiting).isCompletedExceptionally();
+        assertThat(budget.waiting()).isZero();
+    }
+
+    @Test
+    void aSharedResponseCountsOnceAndIsDroppedBeforeAnyCallWaits() {
+        List<Reservation> readers = List.of(open("a1"), open("a2"));
+        try (Reservation builder = open("a0")) {
+            builder.tryReserve(MIB, () -> {});
+            builder.publish("key", "body", 3 * MIB);
+            readers.forEach(reader ->
+                    assertThat(reader.share("key", String.class, any -> true)).contains("body"));
+        }
+        assertThat(budget.usedBytes()).isEqualTo(3 * MIB);
+        readers.forEach(Reservation::close);
+
+        send("b1", 6 * MIB);
+
+        assertThat(built).containsExactly("b1");
+        assertThat(open("a3").share("key", String.class, any -> true)).isEmpty();
+    }
+
+    @Test
+    void beyondTheLimitOfCallsOnlyRenewalsAndIdleConnectionsAreAdmitted() {
+        ResponseBudget few = new ResponseBudget(MIB, 16, Runnable::run, clock);
+        Supplier<Seat> connect = () -> Plaintext.rooms()
+                .clients()
+                .enter(InetAddress.getLoopbackAddress())
+                .orElseThrow();
+        Seat busy = connect.get();
+        Reservation all = few.admit(busy, 16, false, () -> {});
+        assertRejected(() -> few.admit(busy, 1, false, () -> {}));
+        few.admit(connect.get(), 1, false, () -> {});
+        assertRejected(() -> few.admit(connect.get(), 1, false, () -> {}));
+        few.admit(busy, 1, true, () -> {});
+        assertRejected(() -> few.admit(busy, 1, true, () -> {}));
+        all.close();
+        few.admit(busy, 1, false, () -> {});
+    }
+
+    private static void assertRejected(Runnable call) {
+        assertThatExceptionOfType(ResponseBudgetException.class).isThrownBy(call::run);
+    }
+
+    /** The first letter of a name is its caller. */
+    private Reservation open(String name) {
+        return budget.open(name.substring(0, 1), () -> disconnected.add(name));
+    }
+
+    private Reservation send(String name, long bytes) {
+        Reservation call = open(name);
+        var unused = build(call, name, bytes, bytes);
+        return call;
+    }
+
+    private CompletableFuture<Boolean> build(Reservation call, String name, long estimate, long bytes) {
+        return call.build(estimate, () -> {
+            built.add(name);
+            call.charge(bytes);
+            return true;
+        });
+    }
+}
