@@ -2,6 +2,7 @@ package io.serviceregistry.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.serviceregistry.client.InstanceSpec;
@@ -11,8 +12,11 @@ import io.serviceregistry.spring.payment.PaymentApplication;
 import io.serviceregistry.test.ServiceRegistryTest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 
@@ -28,7 +32,7 @@ class ConfigServerClusterTest {
         HttpServer second = configServer("second");
         try (var client = RegistryClient.builder().addresses(registry.address()).build();
                 var registered = client.keepRegistered(instance(first))) {
-            Applications.awaitInstance(client, "configserver");
+            registered.awaitRegistered(Duration.ofMinutes(1));
             try (var application = Applications.start(
                     PaymentApplication.class,
                     "configured",
@@ -48,6 +52,13 @@ class ConfigServerClusterTest {
                         .isEqualTo("127.0.0.1:9000");
 
                 client.register(instance(second));
+                await().atMost(Duration.ofMinutes(1))
+                        .ignoreExceptions() // the first lookup fails if the registry takes too long for it
+                        .untilAsserted(() -> assertThat(application
+                                        .getBean(DiscoveryClient.class)
+                                        .getInstances("configserver"))
+                                .extracting(ServiceInstance::getPort)
+                                .containsExactly(second.getAddress().getPort()));
                 application.publishEvent(new HeartbeatEvent(this, "moved"));
                 application.getBean(ContextRefresher.class).refresh();
 
