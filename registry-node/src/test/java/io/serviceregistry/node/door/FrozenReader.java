@@ -69,6 +69,24 @@ public final class FrozenReader implements AutoCloseable {
         return new FrozenReader(port, request.toByteArray());
     }
 
+    /** The bytes of up to 128 requests on a connection with open windows: gRPC calls if there is a framed message, else GET requests. */
+    public static byte[] http2Requests(String path, byte[] message, int times) {
+        ByteArrayOutputStream request = http2();
+        boolean get = message.length == 0;
+        for (int stream = 1; stream < 2 * times; stream += 2) {
+            frame(
+                    request,
+                    HEADERS,
+                    END_OF_HEADERS | (get ? END_OF_STREAM : 0),
+                    stream,
+                    headers(get ? "GET" : "POST", path));
+            if (!get) {
+                frame(request, DATA, END_OF_STREAM, stream, message);
+            }
+        }
+        return request.toByteArray();
+    }
+
     /** Reads until so many answers of HTTP/2 have begun. That opens no window. */
     public void awaitHeaders(int answers) throws IOException {
         socket.setSoTimeout(30_000);
