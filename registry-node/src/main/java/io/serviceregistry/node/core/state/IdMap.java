@@ -2,38 +2,34 @@ package io.serviceregistry.node.core.state;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent map for keys that are counted upwards, in their order: a trie with a level for each hexadecimal digit.
+ * A persistent map for sequential keys, in ascending order: a trie that branches on hexadecimal digits.
  *
- * <p>It is for the leases, of which each changes with every renewal. Among a million, a change copies five small arrays; a balanced tree
- * copies twenty nodes, and compares a boxed key at each.
+ * <p>It holds the leases, each of which changes with every renewal. Among a million, a change copies five small arrays; a balanced tree
+ * copies twenty nodes, and compares a boxed key at each. Digits that all keys below a node share have no level, so large ids cost no
+ * more than small ones.
  */
 public final class IdMap<V> extends AbstractMap<Long, V> {
     private static final int BITS = 4;
     private static final int WIDTH = 1 << BITS;
 
-    /** Values where the shift is 0, else nodes. No node below the root is empty. */
-    private final @Nullable Object[] root;
-
-    /** Of the digit that chooses within the root. */
-    private final int shift;
-
+    private final @Nullable Node root;
     private final int size;
 
-    private IdMap(@Nullable Object[] root, int shift, int size) {
+    private IdMap(@Nullable Node root, int size) {
         this.root = root;
-        this.shift = shift;
         this.size = size;
     }
 
     public static <V> IdMap<V> empty() {
-        return new IdMap<>(new Object[WIDTH], 0, 0);
+        return new IdMap<>(null, 0);
     }
 
     public static <V> IdMap<V> from(Map<Long, V> values) {
@@ -46,11 +42,15 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
 
     @SuppressWarnings("unchecked") // leaves hold nothing else
     public @Nullable V get(long id) {
-        @Nullable Object[] node = covers(id, shift) ? root : null;
-        for (int at = shift; at > 0 && node != null; at -= BITS) {
-            node = (Object[]) node[digit(id, at)];
+        Node node = root;
+        while (node != null && node.covers(id)) {
+            Object slot = node.slots[digit(id, node.shift)];
+            if (node.shift == 0) {
+                return (V) slot;
+            }
+            node = (Node) slot;
         }
-        return node == null ? null : (V) node[digit(id, 0)];
+        return null;
     }
 
     @Override
@@ -63,22 +63,14 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
         return get(key) != null;
     }
 
-    /** With a value in place of the former one. */
+    /** Returns a copy in which the key has the value. */
     public IdMap<V> plus(long id, V value) {
-        @Nullable Object[] top = root;
-        int topShift = shift;
-        while (!covers(id, topShift)) {
-            @Nullable Object[] above = new Object[WIDTH];
-            above[0] = size == 0 ? null : top;
-            top = above;
-            topShift += BITS;
-        }
-        return new IdMap<>(with(top, topShift, id, value), topShift, get(id) == null ? size + 1 : size);
+        return new IdMap<>(with(root, id, value), get(id) == null ? size + 1 : size);
     }
 
-    /** Without a key. */
+    /** Returns a copy without the key. */
     public IdMap<V> minus(long id) {
-        return get(id) == null ? this : new IdMap<>(with(root, shift, id, null), shift, size - 1);
+        return get(id) == null ? this : new IdMap<>(with(root, id, null), size - 1);
     }
 
     @Override
@@ -101,71 +93,98 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
         };
     }
 
-    private static @Nullable Object[] with(
-            @Nullable Object @Nullable [] node, int at, long id, @Nullable Object value) {
-        @Nullable Object[] copy = new Object[WIDTH];
-        if (node != null) {
-            System.arraycopy(node, 0, copy, 0, WIDTH);
+    /** A null value removes the key, which must be present. Returns null if no key remains. */
+    private static @Nullable Node with(@Nullable Node node, long id, @Nullable Object value) {
+        if (node == null) {
+            return new Node(id, 0, new Object[WIDTH]).withSlot(id, value);
         }
-        int digit = digit(id, at);
-        if (at == 0) {
-            copy[digit] = value;
-        } else {
-            @Nullable Object[] below = with((Object[]) copy[digit], at - BITS, id, value);
-            copy[digit] = value == null && isEmpty(below) ? null : below;
+        if (!node.covers(id)) {
+            int highestDifferentBit = Long.SIZE - 1 - Long.numberOfLeadingZeros(id ^ node.prefix);
+            Node branch = new Node(id, highestDifferentBit / BITS * BITS, new Object[WIDTH]);
+            return branch.withSlot(node.prefix, node).withSlot(id, with(null, id, value));
         }
-        return copy;
+        Object slot = node.shift == 0 ? value : with((Node) node.slots[digit(id, node.shift)], id, value);
+        Node copy = node.withSlot(id, slot);
+        return slot == null ? copy.compacted() : copy;
     }
 
-    private static boolean isEmpty(@Nullable Object[] node) {
-        for (Object slot : node) {
-            if (slot != null) {
-                return false;
+    /** Flips the sign bit, so that negative keys come first. */
+    private static int digit(long id, int shift) {
+        return (int) ((id ^ Long.MIN_VALUE) >>> shift) & (WIDTH - 1);
+    }
+
+    /** A leaf has a shift of 0 and at least one value. Any other node has at least two children. */
+    private static final class Node {
+        /** Any id with the digits above {@link #shift} that all keys in this node share. */
+        final long prefix;
+
+        /** The position of the digit that selects a slot. */
+        final int shift;
+
+        final @Nullable Object[] slots;
+
+        Node(long prefix, int shift, @Nullable Object[] slots) {
+            this.prefix = prefix;
+            this.shift = shift;
+            this.slots = slots;
+        }
+
+        boolean covers(long id) {
+            return (id ^ prefix) >>> shift >>> BITS == 0; // Java reduces a single shift by 64 bits to none.
+        }
+
+        Node withSlot(long id, @Nullable Object slot) {
+            @Nullable Object[] copy = slots.clone();
+            copy[digit(id, shift)] = slot;
+            return new Node(prefix, shift, copy);
+        }
+
+        /** Returns null for an empty leaf, and the child of a branch that has only one. */
+        @Nullable
+        Node compacted() {
+            Object only = null;
+            for (Object slot : slots) {
+                if (slot != null) {
+                    if (shift == 0 || only != null) {
+                        return this;
+                    }
+                    only = slot;
+                }
             }
+            return (Node) only;
         }
-        return true;
-    }
-
-    private static boolean covers(long id, int shift) {
-        return id >>> shift >>> BITS == 0; // in one step, 64 bits would be none
-    }
-
-    private static int digit(long id, int at) {
-        return (int) (id >>> at) & (WIDTH - 1);
     }
 
     private final class Ascending implements Iterator<Entry<Long, V>> {
-        private int left = size;
+        private final Deque<Node> unvisited = new ArrayDeque<>();
+        private final Deque<Entry<Long, V>> leafEntries = new ArrayDeque<>();
 
-        /** Negative keys have the highest digits, and come first: counting on from them wraps around to 0. */
-        private long from = covers(Long.MIN_VALUE, shift) ? Long.MIN_VALUE : 0;
-
-        @Override
-        public boolean hasNext() {
-            return left > 0;
+        Ascending() {
+            if (root != null) {
+                unvisited.push(root);
+            }
         }
 
         @Override
+        public boolean hasNext() {
+            return !leafEntries.isEmpty() || !unvisited.isEmpty();
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // leaves hold nothing else
         public Entry<Long, V> next() {
-            if (left == 0) {
-                throw new NoSuchElementException();
-            }
-            left--;
-            while (true) {
-                Object slot = root;
-                int at = shift + BITS;
-                while (slot != null && at > 0) {
-                    at -= BITS;
-                    slot = ((Object[]) slot)[digit(from, at)];
-                }
-                long id = from;
-                from = ((from >>> at) + 1) << at; // behind this value, or this gap
-                if (slot != null) {
-                    @SuppressWarnings("unchecked") // leaves hold nothing else
-                    V value = (V) slot;
-                    return Map.entry(id, value);
+            while (leafEntries.isEmpty()) {
+                Node node = unvisited.pop();
+                for (int digit = WIDTH - 1; digit >= 0; digit--) {
+                    Object slot = node.slots[digit];
+                    if (slot != null && node.shift == 0) {
+                        leafEntries.push(Map.entry((node.prefix & -WIDTH) | digit, (V) slot));
+                    } else if (slot != null) {
+                        unvisited.push((Node) slot);
+                    }
                 }
             }
+            return leafEntries.pop();
         }
     }
 }
