@@ -147,6 +147,7 @@ class Following {
     const query = new URLSearchParams({namespace: this.namespace, filter: 'all', 'read.consistency': 'local'});
     if (this.resume !== null) {
       query.set('resume.cluster_id', this.resume.clusterId);
+      query.set('resume.founding_id', this.resume.foundingId);
       query.set('resume.revision', this.resume.revision);
     }
     return `/v1/watch?${query}`;
@@ -255,7 +256,7 @@ class Reader {
 
   header(header, {reconnect_spread_millis: spread}) {
     this.node = header.node_id;
-    this.clusterId = header.cluster_id;
+    this.cluster = {clusterId: header.cluster_id, foundingId: header.founding_id};
     this.following.spreadMillis = Math.max(spread, 1);
     hearTime(header);
   }
@@ -277,8 +278,7 @@ class Reader {
   }
 
   reached(revision, ageMillis) {
-    const clusterId = this.clusterId ?? this.following.resume.clusterId;
-    this.following.resume = {clusterId, revision};
+    this.following.resume = {...(this.cluster ?? this.following.resume), revision};
     this.following.isLive(this.base, this.node || nodeAt(this.base), revision, ageMillis);
   }
 }

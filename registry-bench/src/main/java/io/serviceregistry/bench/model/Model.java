@@ -30,6 +30,7 @@ public final class Model {
     private static final int WIDE_OVERRIDES_LEVEL = 2;
     private static final int RIGHTS_LEVEL = 4;
     private static final int CONDITIONAL_REGISTRATION_LEVEL = 6;
+    private static final int FOUNDING_ID_LEVEL = 6;
 
     private final State state = new State();
     private final Storms storms = new Storms(state);
@@ -104,6 +105,7 @@ public final class Model {
                 Checks.levelOf(
                         command.getUpdate().getChecks().getChecksList(),
                         command.getUpdate().hasOrigin());
+            case FOUND_CLUSTER -> FOUNDING_ID_LEVEL;
             default -> State.FIRST_LEVEL;
         };
         if (required > state.level) {
@@ -290,6 +292,7 @@ public final class Model {
                 state.revision,
                 state.nowMillis,
                 state.nextLeaseId,
+                state.foundingId,
                 state.graceUntilMillis,
                 state.begunTerm,
                 state.forgottenUntilMillis,

@@ -50,6 +50,7 @@ final class State {
     long revision;
     long nowMillis;
     long nextLeaseId = 1;
+    long foundingId;
     long graceUntilMillis;
     long begunTerm;
     long forgottenUntilMillis;
@@ -182,6 +183,7 @@ final class State {
         revision = header.getRevision();
         nowMillis = header.getTimeMillis();
         nextLeaseId = header.getNextLeaseId();
+        foundingId = header.getFoundingId();
         graceUntilMillis = header.getGraceUntilMillis();
         begunTerm = header.getBegunTerm();
         forgottenUntilMillis = header.getForgottenUntilMillis();

@@ -110,6 +110,14 @@ final class Step {
                 }
                 yield Refusals.DONE;
             }
+            case FOUND_CLUSTER -> {
+                if (state.foundingId == 0) {
+                    state.foundingId = Math.max(
+                            state.nextLeaseId, command.getFoundCluster().getFoundingId());
+                    state.nextLeaseId = state.foundingId;
+                }
+                yield Refusals.DONE;
+            }
             case SET_GRANT -> grants.set(command.getSetGrant());
             case REVOKE_GRANT -> grants.revoke(command.getRevokeGrant().getWho());
             case SET_CLOSED -> grants.setClosed(command.getSetClosed().getClosed());

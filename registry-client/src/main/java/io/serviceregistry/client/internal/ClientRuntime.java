@@ -110,7 +110,7 @@ public final class ClientRuntime implements AutoCloseable {
         GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (node, header) -> {
             selector.learn(node, header);
             selector.settle(node);
-            registryTime.observe(header.getRegistryTimeMillis(), true, scheduler.nowNanos());
+            registryTime.observe(header, true, scheduler.nowNanos());
         });
         LeaseKeeper keeper = new LeaseKeeper(scheduler, streams, selector::ring, random);
         streams.deliverTo(keeper);

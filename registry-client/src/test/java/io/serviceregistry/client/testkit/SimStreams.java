@@ -1,6 +1,7 @@
 package io.serviceregistry.client.testkit;
 
 import io.serviceregistry.client.RenewalStatus;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.lease.LeaseKeeper;
 import io.serviceregistry.client.internal.lease.RenewalStreams;
 import java.time.Duration;
@@ -82,7 +83,12 @@ public final class SimStreams implements RenewalStreams {
         Node to = node(node);
         int stream = to.streamNumber;
         switch (to.mood) {
-            case ANSWERS -> later(to, stream, to.delay, () -> keeper().answered(node, correlationId, ask(leaseIds)));
+            case ANSWERS ->
+                later(
+                        to,
+                        stream,
+                        to.delay,
+                        () -> keeper().answered(node, correlationId, ClusterIdentity.UNKNOWN, ask(leaseIds)));
             case NOT_RENEWING -> later(to, stream, to.delay, () -> keeper().refused(node, correlationId));
             case REFUSES ->
                 later(to, stream, Duration.ZERO, () -> {

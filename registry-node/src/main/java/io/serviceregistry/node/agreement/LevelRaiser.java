@@ -2,6 +2,7 @@ package io.serviceregistry.node.agreement;
 
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.LeaderDuty;
@@ -17,12 +18,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Raises the feature level, on the leader: to the highest that every voter understands, once every one of them has said so in
  * one and the same round. A voter that does not answer may run anything, so without it nothing is raised.
+ *
+ * <p>A cluster that has never granted a lease delays its writes until the voters have answered, so that its first leases already have
+ * ids that no other cluster grants (see {@link Founder}).
  */
 public final class LevelRaiser implements LeaderDuty {
     /** Levels rise once in an upgrade: nobody waits for it. */
     static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
     static final Duration ASK_FOR = Duration.ofSeconds(1);
+
+    /** All founders have just met, so they usually answer within milliseconds. One that has died since must not block writes. */
+    static final long MAX_WRITE_DELAY_NANOS = Duration.ofSeconds(3).toNanos();
 
     private record Round(SortedSet<String> voters, CompletableFuture<Integer> lowest) {}
 
@@ -31,7 +38,9 @@ public final class LevelRaiser implements LeaderDuty {
     private final SupportedLevels others;
     private final Clock clock;
     private long term;
+    private long termBeganAtNanos;
     private long endedAtNanos;
+    private boolean hasOlderVoter;
     private @Nullable Round round;
 
     /** {@code supported} is the highest level that this node understands itself. */
@@ -46,7 +55,17 @@ public final class LevelRaiser implements LeaderDuty {
     public void beginTerm(long newTerm, Supplier<CatalogView> current) {
         term = newTerm;
         round = null;
-        endedAtNanos = clock.monotonicNanos() - PAUSE_NANOS;
+        hasOlderVoter = supported < FeatureLevel.FOUNDING_ID;
+        termBeganAtNanos = clock.monotonicNanos();
+        endedAtNanos = termBeganAtNanos - PAUSE_NANOS;
+    }
+
+    @Override
+    public boolean delaysWrites(CatalogView view) {
+        return view.image().scalars().nextLeaseId() == 1
+                && view.image().featureLevel() < FeatureLevel.FOUNDING_ID
+                && !hasOlderVoter
+                && clock.monotonicNanos() - termBeganAtNanos < MAX_WRITE_DELAY_NANOS;
     }
 
     @Override
@@ -64,7 +83,7 @@ public final class LevelRaiser implements LeaderDuty {
         SortedSet<String> voters = consensus.committedVoters().orElse(null);
         Round asked = round;
         if (asked == null) {
-            boolean rested = clock.monotonicNanos() - endedAtNanos >= PAUSE_NANOS;
+            boolean rested = delaysWrites(view) || clock.monotonicNanos() - endedAtNanos >= PAUSE_NANOS;
             round = voters != null && rested ? ask(voters) : null;
             return List.of();
         }
@@ -76,6 +95,7 @@ public final class LevelRaiser implements LeaderDuty {
         boolean allSaid =
                 !asked.lowest().isCompletedExceptionally() && asked.voters().equals(voters);
         int level = allSaid ? asked.lowest().join() : present;
+        hasOlderVoter |= allSaid && level < FeatureLevel.FOUNDING_ID;
         return level > present ? List.of(new RaiseFeatureLevel(term, level)) : List.of();
     }
 

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.command.CompareStates;
 import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.ExpireLeases;
+import io.serviceregistry.node.core.command.FoundCluster;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RegisterInstance;
@@ -117,6 +118,7 @@ public final class CommandCodec {
             case SET_WIDE_OVERRIDE -> setWideOverride(proto.getSetWideOverride());
             case CLEAR_WIDE_OVERRIDE -> clearWideOverride(proto.getClearWideOverride());
             case RAISE_FEATURE_LEVEL -> raiseFeatureLevel(proto.getRaiseFeatureLevel());
+            case FOUND_CLUSTER -> foundCluster(proto.getFoundCluster());
             case SET_GRANT -> AccessCodec.setGrant(proto.getSetGrant());
             case REVOKE_GRANT -> AccessCodec.revokeGrant(proto.getRevokeGrant());
             case SET_CLOSED -> AccessCodec.setClosed(proto.getSetClosed());
@@ -273,6 +275,11 @@ public final class CommandCodec {
     private static RaiseFeatureLevel raiseFeatureLevel(io.serviceregistry.proto.log.v1.RaiseFeatureLevel proto) {
         Fields.refuseUnknown(proto);
         return new RaiseFeatureLevel(proto.getProposerTerm(), proto.getLevel());
+    }
+
+    private static FoundCluster foundCluster(io.serviceregistry.proto.log.v1.FoundCluster proto) {
+        Fields.refuseUnknown(proto);
+        return new FoundCluster(proto.getFoundingId());
     }
 
     /** Sets the command of a message: a new command does not compile until it is written here. */
@@ -432,6 +439,12 @@ public final class CommandCodec {
             return proto.setRaiseFeatureLevel(io.serviceregistry.proto.log.v1.RaiseFeatureLevel.newBuilder()
                     .setProposerTerm(command.proposerTerm())
                     .setLevel(command.level()));
+        }
+
+        @Override
+        public io.serviceregistry.proto.log.v1.LoggedCommand.Builder foundCluster(FoundCluster command) {
+            return proto.setFoundCluster(
+                    io.serviceregistry.proto.log.v1.FoundCluster.newBuilder().setFoundingId(command.foundingId()));
         }
 
         @Override

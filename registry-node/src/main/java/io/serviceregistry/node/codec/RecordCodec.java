@@ -56,6 +56,7 @@ final class RecordCodec {
                 .setSettings(ModelCodec.toProto(scalars.settings()))
                 .setBegunTerm(scalars.begunTerm())
                 .setForgottenUntilMillis(scalars.forgottenUntilMillis())
+                .setFoundingId(scalars.foundingId())
                 .setDigest(image.digest());
         if (scalars.featureLevel() != FeatureLevel.FIRST) {
             proto.setFeatureLevel(scalars.featureLevel());
@@ -76,7 +77,8 @@ final class RecordCodec {
                 proto.getBegunTerm(),
                 proto.getForgottenUntilMillis(),
                 ModelCodec.settings(proto.getSettings()),
-                featureLevel(proto));
+                featureLevel(proto),
+                proto.getFoundingId());
     }
 
     private static int featureLevel(SnapshotHeader proto) {

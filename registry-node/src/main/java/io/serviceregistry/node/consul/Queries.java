@@ -92,13 +92,14 @@ final class Queries {
         if (call.has("stale") && call.has("consistent")) {
             throw Refusal.invalid("Cannot specify ?stale with ?consistent, conflicting semantics.");
         }
-        long index = index(call.parameter("index"));
+        long given = index(call.parameter("index"));
         long waitMillis = waitMillis(call.parameter("wait"));
         return read(call, topic, needs)
-                .thenCompose(seen -> index > topic.index(seen.catalog())
+                .thenCompose(seen -> Topic.fromHeader(given, seen) > topic.index(seen.catalog())
                         ? catalogs.read(call.caller(), ReadOptions.LINEARIZABLE, needs)
                         : completedFuture(seen))
                 .thenCompose(seen -> {
+                    long index = Topic.fromHeader(given, seen);
                     // An index that is still ahead is of another server. Its client starts anew when it gets a lower
                     // one.
                     if (index > topic.index(seen.catalog()) || topic.unchangedSince(seen.catalog()) > index) {
@@ -114,7 +115,7 @@ final class Queries {
     ResponseHeadersBuilder headers(HttpStatus status, Call call, Topic topic, Seen seen, long index) {
         String confirmed = call.has("consistent") ? "consistent" : "leader";
         ResponseHeadersBuilder headers = ResponseHeaders.builder(status)
-                .addLong("X-Consul-Index", seen.from().rights().allow(Need.ANY_GRANT) ? index : 1)
+                .addLong("X-Consul-Index", seen.from().rights().allow(Need.ANY_GRANT) ? Topic.toHeader(index, seen) : 1)
                 .add("X-Consul-KnownLeader", Boolean.toString(knowsLeader.getAsBoolean()))
                 .addLong("X-Consul-LastContact", seen.from().ageMillis().orElse(0))
                 .add("X-Consul-Effective-Consistency", seen.from().ageMillis().isPresent() ? "stale" : confirmed);

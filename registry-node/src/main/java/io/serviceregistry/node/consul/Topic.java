@@ -25,6 +25,23 @@ record Topic(Kind kind, String name) {
         return revision + 1;
     }
 
+    /**
+     * Adds the founding id, so that a query with the index of another cluster does not block. Index 1 stands for the empty state,
+     * which is the same in every cluster.
+     */
+    static long toHeader(long index, Seen seen) {
+        return index <= 1 ? index : index + seen.from().view().foundingId();
+    }
+
+    /** The inverse of {@link #toHeader}. Returns 0, which never blocks, for the index of an earlier cluster. */
+    static long fromHeader(long header, Seen seen) {
+        if (header <= 1) {
+            return header;
+        }
+        long index = header - seen.from().view().foundingId();
+        return index > 1 ? index : 0;
+    }
+
     long index(Catalog catalog) {
         long own = kind == Kind.SERVICE ? catalog.modifiedRevision(name) : 0;
         return indexOf(own != 0 || kind == Kind.NOTHING ? own : catalog.revision());

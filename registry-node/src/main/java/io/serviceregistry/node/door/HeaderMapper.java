@@ -11,6 +11,7 @@ import io.serviceregistry.node.service.StatePoint;
 import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** Says where an answer comes from and which state it reflects. Any thread. */
 public final class HeaderMapper {
@@ -18,11 +19,13 @@ public final class HeaderMapper {
 
     private final Cluster cluster;
     private final ConsensusView consensus;
+    private final LongSupplier foundingId;
 
     /** Of a node. */
-    public HeaderMapper(Cluster cluster, ConsensusView consensus) {
+    public HeaderMapper(Cluster cluster, ConsensusView consensus, LongSupplier foundingId) {
         this.cluster = cluster;
         this.consensus = consensus;
+        this.foundingId = foundingId;
     }
 
     /** For a write. */
@@ -59,6 +62,7 @@ public final class HeaderMapper {
     private ResponseHeader.Builder header(String nodeId, Role role, String leaderId) {
         ResponseHeader.Builder header = ResponseHeader.newBuilder()
                 .setClusterId(cluster.id())
+                .setFoundingId(foundingId.getAsLong())
                 .setNodeId(nodeId)
                 .setRole(EnumPairs.of(ROLES, role))
                 .setLeaderId(leaderId);

@@ -54,7 +54,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         this.readIndexes = readIndexes;
         this.digests = digests;
         this.ownStatus = ownStatus;
-        this.headers = new HeaderMapper(cluster, consensus);
+        this.headers = new HeaderMapper(cluster, consensus, () -> 0); // Peers do not read the founding id.
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.replica;
 
+import io.serviceregistry.node.agreement.Founder;
 import io.serviceregistry.node.agreement.LevelRaiser;
 import io.serviceregistry.node.agreement.StateComparer;
 import io.serviceregistry.node.lease.DueEnder;
@@ -53,7 +54,8 @@ public final class Replica {
                         new DueEnder(),
                         new Closer(settings.closes()),
                         new StateComparer(state.notes(), consensus, peers, clock),
-                        new LevelRaiser(settings.supportedLevel(), consensus, peers, clock)),
+                        new LevelRaiser(settings.supportedLevel(), consensus, peers, clock),
+                        new Founder(clock)),
                 settings.writes(),
                 clock,
                 threads.timer(),

@@ -41,6 +41,11 @@ public interface LeaderDuty {
         return false;
     }
 
+    /** Returns true while the writes of callers must wait for a command of this duty. That must not take more than a few seconds. */
+    default boolean delaysWrites(CatalogView view) {
+        return false;
+    }
+
     /** This node leads no more: what was derived for the term may go. */
     default void endTerm() {}
 }

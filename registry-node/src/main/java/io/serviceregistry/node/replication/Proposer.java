@@ -108,7 +108,8 @@ final class Proposer {
         }
         List<LoggedCommand> commands = beginnings(image, nowNanos);
         int own = commands.size();
-        List<PendingWrite> writes = lanes.take(config.maxEntryCommands(), config.maxEntryBytes());
+        List<PendingWrite> writes =
+                delaysWrites(view) ? List.of() : lanes.take(config.maxEntryCommands(), config.maxEntryBytes());
         writes.forEach(write -> commands.add(write.command()));
         addDuties(view, timeMillis, nowNanos, duty -> true, commands);
         if (commands.isEmpty() && nowNanos - proposedAtNanos < timeEntryNanos(image)) {
@@ -118,6 +119,10 @@ final class Proposer {
         boolean dated = !commands.isEmpty() && image.featureLevel() >= FeatureLevel.RIGHTS;
         propose(new Entry(now, timeMillis, commands, dated ? wallMillis.getAsLong() : 0), writes, own);
         return true;
+    }
+
+    private boolean delaysWrites(CatalogView view) {
+        return duties.stream().anyMatch(duty -> duty.delaysWrites(view));
     }
 
     /** Not while a duty has more than an entry takes. */

@@ -1,12 +1,10 @@
 package io.serviceregistry.node.rpc;
 
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.HeaderMapper;
 import io.serviceregistry.node.door.NodeStatusMapper;
-import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.service.Granting;
 import io.serviceregistry.node.service.ServiceHistory;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
@@ -31,10 +29,10 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
     private final ServiceHistory history;
     private final HeaderMapper headers;
 
-    public AccessGrpcService(Granting granting, ServiceHistory history, Cluster cluster, ConsensusView consensus) {
+    public AccessGrpcService(Granting granting, ServiceHistory history, HeaderMapper headers) {
         this.granting = granting;
         this.history = history;
-        this.headers = new HeaderMapper(cluster, consensus);
+        this.headers = headers;
     }
 
     @Override

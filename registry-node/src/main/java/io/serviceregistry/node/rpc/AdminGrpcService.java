@@ -76,14 +76,15 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
             Backups backups,
             Executor backupThreads,
             Cluster cluster,
-            ConsensusView consensus) {
+            ConsensusView consensus,
+            HeaderMapper headers) {
         this.administration = administration;
         this.overrides = overrides;
         this.backups = backups;
         this.backupThreads = backupThreads;
         this.cluster = cluster;
         this.consensus = consensus;
-        this.headers = new HeaderMapper(cluster, consensus);
+        this.headers = headers;
     }
 
     @Override

@@ -7,12 +7,10 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.connection.Reservation;
 import io.serviceregistry.node.door.EnumPairs;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.HeaderMapper;
-import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.service.Discovery;
 import io.serviceregistry.node.service.Discovery.ServiceAnswer;
 import io.serviceregistry.node.service.Discovery.ServiceSummary;
@@ -75,12 +73,11 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
             PastChanges pastChanges,
             Watches watches,
             Executor largeAnswers,
-            Cluster cluster,
-            ConsensusView consensus) {
+            HeaderMapper headers) {
         this.discovery = discovery;
         this.namespaces = namespaces;
         this.pastChanges = pastChanges;
-        this.headers = new HeaderMapper(cluster, consensus);
+        this.headers = headers;
         this.watches = watches;
         this.largeAnswers = largeAnswers;
         EncodedInstances instances = new EncodedInstances();

@@ -2,6 +2,7 @@ package io.serviceregistry.node.rpc;
 
 import io.grpc.BindableService;
 import io.serviceregistry.node.config.Cluster;
+import io.serviceregistry.node.door.HeaderMapper;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.service.UseCases;
@@ -25,23 +26,24 @@ public final class PublicApi {
             ConsensusView consensus,
             Executor backups,
             Executor largeAnswers) {
+        HeaderMapper headers = new HeaderMapper(cluster, consensus, gate::foundingId);
         return List.of(
-                new RegistrationGrpcService(useCases.registrations(), gate, cluster, consensus),
+                new RegistrationGrpcService(useCases.registrations(), gate, headers),
                 new DiscoveryGrpcService(
                         useCases.discovery(),
                         useCases.namespaces(),
                         useCases.pastChanges(),
                         useCases.watches(),
                         largeAnswers,
-                        cluster,
-                        consensus),
+                        headers),
                 new AdminGrpcService(
                         useCases.administration(),
                         useCases.overrides(),
                         useCases.backups(),
                         backups,
                         cluster,
-                        consensus),
-                new AccessGrpcService(useCases.granting(), useCases.history(), cluster, consensus));
+                        consensus,
+                        headers),
+                new AccessGrpcService(useCases.granting(), useCases.history(), headers));
     }
 }

@@ -2,10 +2,8 @@ package io.serviceregistry.node.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.config.Cluster;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.HeaderMapper;
-import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.service.Registrations;
 import io.serviceregistry.proto.v1.DeregisterRequest;
@@ -29,11 +27,10 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
     private final KeepAliveStreams streams = new KeepAliveStreams();
 
     /** The door; its streams end when {@code admission} stops. */
-    public RegistrationGrpcService(
-            Registrations registrations, AdmissionControl admission, Cluster cluster, ConsensusView consensus) {
+    public RegistrationGrpcService(Registrations registrations, AdmissionControl admission, HeaderMapper headers) {
         this.registrations = registrations;
         admission.whenStopping(() -> streams.endAll(AdmissionControl.stopping()));
-        this.headers = new HeaderMapper(cluster, consensus);
+        this.headers = headers;
     }
 
     @Override

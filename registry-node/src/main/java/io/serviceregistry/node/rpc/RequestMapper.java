@@ -231,6 +231,7 @@ final class RequestMapper {
                 request.hasResume()
                         ? Optional.of(new WatchQuery.ResumePoint(
                                 request.getResume().getClusterId(),
+                                request.getResume().getFoundingId(),
                                 request.getResume().getRevision()))
                         : Optional.empty());
     }

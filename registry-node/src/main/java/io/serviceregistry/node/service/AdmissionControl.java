@@ -121,6 +121,11 @@ public final class AdmissionControl {
                 .thenApply(found -> ReadView.of(found, pass));
     }
 
+    /** Returns the founding id of the cluster, or 0 if this node has applied none. */
+    public long foundingId() {
+        return view().foundingId();
+    }
+
     /** What this node has. */
     CatalogView view() {
         return views.current();

@@ -32,11 +32,11 @@ record PageTokens(String list, String inWords) {
     }
 
     /** Of the changes of the past that a query wants. */
-    static PageTokens ofChanges(String clusterId, ChangesQuery query) {
+    static PageTokens ofChanges(String clusterId, long foundingId, ChangesQuery query) {
         String list = String.join(
                 "\n",
                 "changes",
-                clusterId,
+                numbering(clusterId, foundingId),
                 query.namespace(),
                 query.service(),
                 query.instanceId(),
@@ -57,9 +57,10 @@ record PageTokens(String list, String inWords) {
     }
 
     /** Of the history of a service, or of one of its instances. */
-    static PageTokens ofHistory(String clusterId, ServiceKey service, String instanceId) {
+    static PageTokens ofHistory(String clusterId, long foundingId, ServiceKey service, String instanceId) {
         return new PageTokens(
-                String.join("\n", "history", clusterId, service.toString(), instanceId), "service and instance id");
+                String.join("\n", "history", numbering(clusterId, foundingId), service.toString(), instanceId),
+                "service and instance id");
     }
 
     /** Of the instances that a query chooses. */
@@ -76,6 +77,11 @@ record PageTokens(String list, String inWords) {
                 Integer.toString(choice.minInZone()),
                 selector);
         return new PageTokens(list, "service, filter, selector and preferred zone");
+    }
+
+    /** A token that holds a number is valid only in the cluster that counted it. A name is a valid position in any cluster. */
+    private static String numbering(String clusterId, long foundingId) {
+        return foundingId == 0 ? clusterId : clusterId + '\n' + foundingId;
     }
 
     /** The token of the page that begins after a name. */

@@ -55,7 +55,7 @@ public final class PastChanges {
         FieldRules.number("since_millis", query.sinceMillis(), 0, Long.MAX_VALUE);
         FieldRules.number("until_millis", query.untilMillis(), 0, Long.MAX_VALUE);
         int size = (int) FieldRules.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
-        PageTokens tokens = PageTokens.ofChanges(clusterId, query);
+        PageTokens tokens = PageTokens.ofChanges(clusterId, reads.admission().foundingId(), query);
         Place place = pageToken.isEmpty() ? Place.NEWEST : Place.read(tokens, pageToken);
         return reads.view(caller, Need.of(Verb.DISCOVER, Scope.somethingIn(namespace)), ReadOptions.LOCAL)
                 .thenApply(from -> page(

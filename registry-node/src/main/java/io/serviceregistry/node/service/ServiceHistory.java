@@ -38,7 +38,7 @@ public final class ServiceHistory {
             FieldRules.visible("instance_id", instanceId, InstanceRules.MAX_NAME_BYTES);
         }
         int size = FieldRules.number("page_size", pageSize, 0, MAX_PAGE_SIZE) == 0 ? DEFAULT_PAGE_SIZE : (int) pageSize;
-        PageTokens tokens = PageTokens.ofHistory(clusterId, key, instanceId);
+        PageTokens tokens = PageTokens.ofHistory(clusterId, reads.admission().foundingId(), key, instanceId);
         long before = pageToken.isEmpty() ? Long.MAX_VALUE : tokens.number(tokens.read(pageToken));
         return reads.view(caller, Need.of(Verb.OPERATE, key), read).thenApply(from -> {
             StateImage image = from.view().image();

@@ -20,5 +20,5 @@ public record WatchQuery(
         ReadOptions read,
         Optional<ResumePoint> resume) {
     /** A state that an earlier watch has led its reader to. */
-    public record ResumePoint(String clusterId, long revision) {}
+    public record ResumePoint(String clusterId, long foundingId, long revision) {}
 }

@@ -2,6 +2,7 @@ package io.serviceregistry.node.service;
 
 import io.serviceregistry.node.agreement.Divergence;
 import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.Selector;
 import io.serviceregistry.node.service.NotServingException.Reason;
@@ -59,26 +60,38 @@ public final class Watches {
     public CompletableFuture<Subscription> watch(Caller caller, WatchQuery query, WatchOutlet outlet) {
         WatchFilter filter = filter(query);
         query.read().check("read");
-        Optional<Resume> resume = query.resume().map(this::resume);
+        query.resume().ifPresent(Watches::check);
         Pass pass = reads.admission().admit(caller, Action.WATCH, WatchRights.needs(filter));
         return reads.view(pass, query.read())
-                .thenCompose(from -> isBehind(from, resume)
+                .thenCompose(from -> isBehind(from, query)
                         ? reads.view(pass, ReadOptions.LINEARIZABLE) // then it has come, if it ever was
                         : CompletableFuture.completedFuture(from))
                 .thenApply(from -> {
-                    resume.filter(point -> isBehind(from, resume)).ifPresent(point -> {
-                        throw new RevisionInFutureException(
-                                point.revision(), from.view().image().revision());
-                    });
+                    Optional<Resume> resume =
+                            query.resume().map(point -> new Resume(point.revision(), isOwn(point, from)));
+                    resume.filter(point -> point.sameCluster()
+                                    && point.revision() > from.view().image().revision())
+                            .ifPresent(point -> {
+                                throw new RevisionInFutureException(
+                                        point.revision(), from.view().image().revision());
+                            });
                     WatchRights rights = new WatchRights(pass, from, filter);
                     return hub.watch(new WatchStart(from.view(), resume, rights), rights.narrowed(), outlet);
                 });
     }
 
-    private static boolean isBehind(ReadView from, Optional<Resume> resume) {
-        return resume.filter(Resume::sameCluster)
-                .filter(point -> point.revision() > from.view().image().revision())
+    /** Returns true if this node may not have applied the revision or the founding id that the caller has seen. */
+    private boolean isBehind(ReadView from, WatchQuery query) {
+        StateImage image = from.view().image();
+        return query.resume()
+                .filter(point -> point.clusterId().equals(clusterId))
+                .filter(point -> isOwn(point, from) ? point.revision() > image.revision() : image.foundingId() == 0)
                 .isPresent();
+    }
+
+    private boolean isOwn(ResumePoint point, ReadView from) {
+        return point.clusterId().equals(clusterId)
+                && (point.foundingId() == 0 || point.foundingId() == from.view().foundingId());
     }
 
     private static WatchFilter filter(WatchQuery query) {
@@ -100,10 +113,9 @@ public final class Watches {
         return SelectorText.read("selector", query.selector());
     }
 
-    private Resume resume(ResumePoint point) {
+    private static void check(ResumePoint point) {
         FieldRules.name("resume.cluster_id", point.clusterId(), InstanceRules.MAX_NAME_BYTES);
         FieldRules.number("resume.revision", point.revision(), 0, Long.MAX_VALUE);
-        return new Resume(point.revision(), point.clusterId().equals(clusterId));
     }
 
     /** What a view says of the services that were asked for by name; the query must have been accepted. */

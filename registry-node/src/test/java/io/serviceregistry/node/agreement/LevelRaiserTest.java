@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.EntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -91,6 +92,34 @@ class LevelRaiserTest {
         state.apply(LoggedCommand.internal(new RaiseFeatureLevel(TERM, 3)));
         assertThat(due()).isEmpty();
         assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void aNewClusterDelaysWritesForABoundedTimeWhileAVoterIsSilent() {
+        LevelRaiser newest = newest();
+        newest.due(view(), 0);
+        assertThat(newest.delaysWrites(view())).isTrue();
+
+        clock.advance(Duration.ofNanos(LevelRaiser.MAX_WRITE_DELAY_NANOS));
+
+        assertThat(newest.delaysWrites(view())).isFalse();
+    }
+
+    @Test
+    void aNewClusterWithAnOlderVoterDelaysNoWrites() {
+        LevelRaiser newest = newest();
+        newest.due(view(), 0);
+        answer("n2", FeatureLevel.NEWEST);
+        answer("n3", FeatureLevel.PROBES);
+        newest.due(view(), 0);
+
+        assertThat(newest.delaysWrites(view())).isFalse();
+    }
+
+    private LevelRaiser newest() {
+        LevelRaiser newest = new LevelRaiser(FeatureLevel.NEWEST, consensus, (node, timeout) -> asked(node), clock);
+        newest.beginTerm(TERM, this::view);
+        return newest;
     }
 
     private List<Command> due() {

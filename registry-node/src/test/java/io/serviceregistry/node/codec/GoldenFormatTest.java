@@ -21,6 +21,7 @@ import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.Entry;
 import io.serviceregistry.node.core.command.ExpireLeases;
+import io.serviceregistry.node.core.command.FoundCluster;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RegisterInstance;
@@ -149,7 +150,10 @@ class GoldenFormatTest {
     }
 
     @Test
-    void level6AddsNoFields() throws IOException {
+    void whatLevel6AddsIsWrittenAsBeforeAndRead() throws IOException {
+        HexFile entries = entryFile("entry-level6.hex", foundingEntry());
+        assertThat(entries.text()).isEqualTo(entries.golden());
+        assertThat(EntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(foundingEntry());
         assertSnapshotOfLevel(6);
     }
 
@@ -157,7 +161,7 @@ class GoldenFormatTest {
     @Test
     void everyFieldOfEveryCommandReachesApply() {
         CommittedEntries committed = new CommittedEntries();
-        for (Entry proposed : List.of(entry(), higherEntry(), entryWithRights(), entryWithProbes())) {
+        for (Entry proposed : List.of(entry(), higherEntry(), entryWithRights(), entryWithProbes(), foundingEntry())) {
             byte[] logged = EntryCodec.encode(proposed);
 
             assertThat(committed.read(ByteBuffer.wrap(logged), proposed))
@@ -182,6 +186,7 @@ class GoldenFormatTest {
                 present);
         addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(entryWithRights())), present);
         addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(entryWithProbes())), present);
+        addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(foundingEntry())), present);
         for (int level = 2; level <= FeatureLevel.NEWEST; level++) {
             records(snapshotFile("snapshot-level" + level + ".hex", Images.withEverything(level))
                             .goldenBytes())
@@ -309,6 +314,10 @@ class GoldenFormatTest {
                 new RemoveCritical(7, List.of(39L, 40_771L)));
         return new Entry(
                 7, 86_400_000, commands.stream().map(LoggedCommand::internal).toList());
+    }
+
+    private static Entry foundingEntry() {
+        return new Entry(7, 86_400_000, List.of(LoggedCommand.internal(new FoundCluster(1_800_000_000_000_123L))));
     }
 
     private static StateImage higherImage() {

@@ -59,8 +59,8 @@ final class Images {
 
     /** One instance with its lease. */
     static StateImage small() {
-        Contents contents = new Contents(
-                new StateImage.Scalars(3, 99, 1, 1_500, 2, 5_000, 3, 400, ClusterSettings.DEFAULT, FeatureLevel.FIRST));
+        Contents contents = new Contents(new StateImage.Scalars(
+                3, 99, 1, 1_500, 2, 5_000, 3, 400, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0));
         InstanceSpec spec = spec(InstanceKey.of("default", "payments", "i-1"), Status.UP);
         contents.put(new Instance(spec, 1, 1, 1, 1_000, 1_000, ChangeReason.REGISTERED, 0, Instance.NOT_LAPSED));
         contents.leases.put(1L, new Lease(1, spec.key(), 15_000, 16_000, 4));
@@ -76,7 +76,17 @@ final class Images {
     static StateImage withEverything(int featureLevel) {
         ClusterSettings settings = new ClusterSettings(5_001, 600_002, 1_000_003, 100_004, 1_000_005, 51, 6, 600_007);
         Contents contents = new Contents(new StateImage.Scalars(
-                7, 4_711, 300, 86_400_000, 41, 86_405_000, 7, 85_800_000, settings, featureLevel));
+                7,
+                4_711,
+                300,
+                86_400_000,
+                41,
+                86_405_000,
+                7,
+                85_800_000,
+                settings,
+                featureLevel,
+                featureLevel >= FeatureLevel.FOUNDING_ID ? 9 : 0));
         ServiceKey payments = new ServiceKey("default", "payments");
         for (ChangeReason reason : ChangeReason.values()) {
             long leaseId = 10 + reason.number();
@@ -156,7 +166,8 @@ final class Images {
                 values.number(),
                 values.number(),
                 values.settings(),
-                values.featureLevel()));
+                values.featureLevel(),
+                values.number()));
         for (Instance instance : values.list(12, values::instance)) {
             contents.put(instance);
         }

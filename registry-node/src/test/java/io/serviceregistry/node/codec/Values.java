@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.Entry;
 import io.serviceregistry.node.core.command.ExpireLeases;
+import io.serviceregistry.node.core.command.FoundCluster;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.Position;
@@ -92,7 +93,7 @@ final class Values {
         return new LoggedCommand(
                 request,
                 number(),
-                bareCommand(random.nextInt(19)),
+                bareCommand(random.nextInt(20)),
                 orNull(() -> new Identity(list(3, this::text), text(), text(), text())));
     }
 
@@ -124,6 +125,7 @@ final class Values {
             case 17 ->
                 new ReportCheck(key(), number(), text(), pick(CheckStatus.values()), text(), orNull(this::probe));
             case 18 -> new RemoveCritical(number(), list(9, this::number));
+            case 19 -> new FoundCluster(number());
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }

@@ -200,7 +200,7 @@ class KeepAliveStreamTest {
                 },
                 admission);
         return KeepAliveStream.open(
-                by, registrations, new HeaderMapper(TestedDoor.CLUSTER, FixedConsensus.leader("n1")), streams);
+                by, registrations, new HeaderMapper(TestedDoor.CLUSTER, FixedConsensus.leader("n1"), () -> 0), streams);
     }
 
     private void ask(long correlationId, long... leaseIds) {

@@ -39,6 +39,7 @@ final class WrongRequests {
 
     /** Fields of which every value is good. */
     static final Set<String> FREE = Set.of(
+            "WatchRequest.resume.founding_id",
             "KeepAliveRequest.correlation_id",
             "DiscoverRequest.without_lease_state",
             "RegisterRequest.instance.checks.since_millis",

@@ -65,13 +65,13 @@ class PageTokensFuzzTest {
     @ParameterizedTest
     @ValueSource(strings = {"2.1", "2.2147483647", "-9223372036854775808.0"})
     void ofChanges(String place) {
-        fuzz(PageTokens.ofChanges("test", ALL), place, this::changes);
+        fuzz(PageTokens.ofChanges("test", 0, ALL), place, this::changes);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"2.2147483648", "2.-2147483648", "2.-1"})
     void aPlaceThatNoChangeHasIsRefused(String place) {
-        assertThatThrownBy(() -> changes(PageTokens.ofChanges("test", ALL).after(place)))
+        assertThatThrownBy(() -> changes(PageTokens.ofChanges("test", 0, ALL).after(place)))
                 .isInstanceOf(InvalidPageTokenException.class);
     }
 
@@ -82,7 +82,7 @@ class PageTokensFuzzTest {
         ServiceHistory history = new ServiceHistory("test", reads, gate);
 
         fuzz(
-                PageTokens.ofHistory("test", payments, ""),
+                PageTokens.ofHistory("test", 0, payments, ""),
                 place,
                 token -> history.page(CALLER, payments, "", 1, token, ReadOptions.LINEARIZABLE)
                         .join());

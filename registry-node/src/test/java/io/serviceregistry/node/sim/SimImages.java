@@ -42,7 +42,8 @@ final class SimImages {
                         is.begunTerm(),
                         is.forgottenUntilMillis(),
                         is.settings(),
-                        is.featureLevel()));
+                        is.featureLevel(),
+                        is.foundingId()));
     }
 
     /** With the number of the next lease as it follows from those that live. */
@@ -63,7 +64,8 @@ final class SimImages {
                                 is.begunTerm(),
                                 is.forgottenUntilMillis(),
                                 is.settings(),
-                                is.featureLevel()));
+                                is.featureLevel(),
+                                is.foundingId()));
     }
 
     /** With the time up to which requests are forgotten moved by so much. */
@@ -81,7 +83,8 @@ final class SimImages {
                         is.begunTerm(),
                         is.forgottenUntilMillis() + byMillis,
                         is.settings(),
-                        is.featureLevel()));
+                        is.featureLevel(),
+                        is.foundingId()));
     }
 
     private static StateImage with(StateImage image, Scalars scalars) {

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.EntryHeader;
 import io.serviceregistry.node.core.command.ExpireLeases;
+import io.serviceregistry.node.core.command.FoundCluster;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RegisterInstance;
@@ -91,6 +92,9 @@ public final class RandomLog {
             if (newest) {
                 commands.add(LoggedCommand.internal(new RaiseFeatureLevel(term, FeatureLevel.NEWEST)));
             }
+        }
+        if (image.logIndex() % 30 == 20) {
+            commands.add(LoggedCommand.internal(new FoundCluster(image.logIndex() / 3)));
         }
         if (oneIn(25)) {
             term++;

@@ -125,7 +125,7 @@ final class Attempts<Q, R> {
         caller.met(null);
         caller.selector().answered(address);
         caller.selector().learn(address, call.header().apply(answer));
-        caller.registryTime().observe(call.header().apply(answer).getRegistryTimeMillis(), upToDate, caller.nowNanos());
+        caller.registryTime().observe(call.header().apply(answer), upToDate, caller.nowNanos());
         result.complete(answer);
     }
 

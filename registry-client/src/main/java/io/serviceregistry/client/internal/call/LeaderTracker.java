@@ -21,17 +21,18 @@ final class LeaderTracker {
     private static final int MAX_NODES = 64; // node ids come from the wire; no cluster has more
 
     private final Map<String, String> addressByNodeId = new HashMap<>();
-    private String clusterId = "";
+    private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
     private String leaderId = "";
     private @Nullable String leaderAddress;
     private long learnedAtIndex;
 
     /** A node answered at an address. */
     void observe(String address, ResponseHeader header) {
-        if (!header.getClusterId().equals(clusterId)) {
-            clusterId = header.getClusterId();
+        ClusterIdentity answering = ClusterIdentity.of(header);
+        if (!answering.continues(cluster)) {
             forget();
         }
+        cluster = answering;
         if (!header.getNodeId().isEmpty()
                 && (addressByNodeId.size() < MAX_NODES || addressByNodeId.containsKey(header.getNodeId()))) {
             addressByNodeId.put(header.getNodeId(), address);

@@ -13,6 +13,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallKind;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.Scheduler;
 import io.serviceregistry.client.internal.call.StatusMapper;
 import io.serviceregistry.client.internal.lease.LeaseKeeper;
@@ -221,7 +222,11 @@ public final class GrpcRenewalStreams implements RenewalStreams {
                 headers.accept(node, answer.getHeader());
             }
             if (isRenewal(answer)) {
-                to.answered(node, answer.getCorrelationId(), AnswerMapper.outcomes(answer.getExceptionsList()));
+                to.answered(
+                        node,
+                        answer.getCorrelationId(),
+                        ClusterIdentity.of(answer.getHeader()),
+                        AnswerMapper.outcomes(answer.getExceptionsList()));
             } else if (answer.getError() == ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
                 to.denied(node, answer.getCorrelationId(), StatusMapper.renewalRefused(node, UNAUTHENTICATED));
             } else if (answer.getError() == ErrorReason.ERROR_REASON_PERMISSION_DENIED) {

@@ -14,6 +14,7 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.EndlessLoop;
 import io.serviceregistry.client.internal.call.News;
 import io.serviceregistry.client.internal.call.RegistrationCalls;
@@ -25,6 +26,7 @@ import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -251,10 +253,22 @@ public final class KeptRegistration implements LeaseHolder {
     private void registered(PendingRegister asked, RegisterResponse answer) {
         // The answer may be that of the first attempt, long ago: the lease may have run since then.
         long grantedNanos = asked.firstSentNanos;
-        hold(asked, answer.getLeaseId(), answer.getHeader().getRevision(), answer.getTtlMillis(), grantedNanos);
+        hold(
+                asked,
+                answer.getHeader(),
+                answer.getLeaseId(),
+                answer.getHeader().getRevision(),
+                answer.getTtlMillis(),
+                grantedNanos);
     }
 
-    private void hold(PendingRegister asked, long newLeaseId, long atRevision, long ttlMillis, long grantedNanos) {
+    private void hold(
+            PendingRegister asked,
+            ResponseHeader header,
+            long newLeaseId,
+            long atRevision,
+            long ttlMillis,
+            long grantedNanos) {
         env.calls().answered(asked.id());
         if (leaseId != 0) {
             counts.reRegistered();
@@ -278,7 +292,13 @@ public final class KeptRegistration implements LeaseHolder {
         }
         become(new RegistrationState.Registered(leaseId, revision));
         if (ttlMillis > 0) {
-            env.keeper().keep(leaseId, TimeUnit.MILLISECONDS.toNanos(ttlMillis), grantedNanos, this);
+            env.keeper()
+                    .keep(
+                            leaseId,
+                            ClusterIdentity.of(header),
+                            TimeUnit.MILLISECONDS.toNanos(ttlMillis),
+                            grantedNanos,
+                            this);
         }
         updates.begin(leaseId);
     }
@@ -323,17 +343,20 @@ public final class KeptRegistration implements LeaseHolder {
         GetInstanceRequest who = GetInstanceRequest.newBuilder()
                 .setKey(lost.request.getInstance().getKey())
                 .build();
-        era.during(env.calls().getInstance(who), answer -> reclaimed(lost, answer.getInstance()), error -> {
-            unseen = error instanceof AccessRefusedException ? lost : null;
-            if (error instanceof InstanceNotFoundException || unseen != null) {
-                reclaimed(lost, null);
-            } else {
-                era.retry(() -> reclaim(lost));
-            }
-        });
+        era.during(
+                env.calls().getInstance(who),
+                answer -> reclaimed(lost, answer.getHeader(), answer.getInstance()),
+                error -> {
+                    unseen = error instanceof AccessRefusedException ? lost : null;
+                    if (error instanceof InstanceNotFoundException || unseen != null) {
+                        reclaimed(lost, ResponseHeader.getDefaultInstance(), null);
+                    } else {
+                        era.retry(() -> reclaim(lost));
+                    }
+                });
     }
 
-    private void reclaimed(PendingRegister lost, @Nullable Instance holder) {
+    private void reclaimed(PendingRegister lost, ResponseHeader header, @Nullable Instance holder) {
         LostRegistration verdict = LostRegistration.of(lost.request, leaseId, holder);
         log.info("The outcome of registering {} is forgotten; now: {}", lost.spec.key(), verdict);
         Instance adopted = verdict.adopted();
@@ -342,7 +365,7 @@ public final class KeptRegistration implements LeaseHolder {
             long ttlMillis = lost.request.getInstance().getLease().getTtlMillis();
             // Nobody has renewed it since, so the keeper must at once.
             long longAgo = env.scheduler().nowNanos() - TimeUnit.MILLISECONDS.toNanos(ttlMillis);
-            hold(lost, adopted.getLeaseId(), adopted.getRegisteredRevision(), ttlMillis, longAgo);
+            hold(lost, header, adopted.getLeaseId(), adopted.getRegisteredRevision(), ttlMillis, longAgo);
         } else if (condition != null && !closing) {
             begin(condition, true);
         } else if (condition != null) {

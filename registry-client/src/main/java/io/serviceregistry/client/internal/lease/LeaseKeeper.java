@@ -3,6 +3,7 @@ package io.serviceregistry.client.internal.lease;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.RenewalStatus;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.EndlessLoop;
 import io.serviceregistry.client.internal.call.Scheduler;
 import io.serviceregistry.client.internal.call.StatusMapper;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * waiting --due: TTL/3 after the last renewal was sent--> asked of the current node
  * asked   --answered: renewed, recovered--> waiting
- *         --answered: replaced, unknown--> dropped
+ *         --answered: replaced, unknown; or answered by another cluster--> dropped
  *         --an error, a broken stream, or no answer within TTL/9--> asked of the next node
  *         --every node had its turn--> waiting, for at most TTL/9
  *         --the caller is refused--> asked of the next node, on a new stream; after all of them waiting, ever longer
@@ -95,10 +96,11 @@ public final class LeaseKeeper {
     /**
      * Keeps a lease from now on.
      *
+     * @param cluster the cluster that granted the lease
      * @param grantedNanos a time not after the grant of the lease, such as when its registration was first sent
      */
-    public void keep(long leaseId, long ttlNanos, long grantedNanos, LeaseHolder holder) {
-        KeptLease lease = new KeptLease(leaseId, ttlNanos, grantedNanos, holder);
+    public void keep(long leaseId, ClusterIdentity cluster, long ttlNanos, long grantedNanos, LeaseHolder holder) {
+        KeptLease lease = new KeptLease(leaseId, cluster, ttlNanos, grantedNanos, holder);
         leases.put(leaseId, lease);
         counts.kept(leases.size());
         waitUntil(lease, dueAfter(lease, random.nextDouble()));
@@ -129,18 +131,20 @@ public final class LeaseKeeper {
     }
 
     /** A node answered a request; leases that {@code exceptions} does not name were renewed. */
-    public void answered(String node, long correlationId, Map<Long, RenewalStatus> exceptions) {
+    public void answered(
+            String node, long correlationId, ClusterIdentity cluster, Map<Long, RenewalStatus> exceptions) {
         Attempt attempt = remove(node, correlationId);
         if (attempt != null) {
-            loop.step(() -> settle(attempt, exceptions));
+            loop.step(() -> settle(attempt, cluster, exceptions));
         }
     }
 
-    private void settle(Attempt attempt, Map<Long, RenewalStatus> exceptions) {
+    private void settle(Attempt attempt, ClusterIdentity cluster, Map<Long, RenewalStatus> exceptions) {
         double chance = random.nextDouble(); // one for all: leases that share a message go on sharing it
         for (KeptLease lease : attempt.leases) {
             if (!lease.dropped) {
-                settle(lease, attempt, exceptions.getOrDefault(lease.id, RenewalStatus.RENEWED), chance);
+                RenewalStatus status = exceptions.getOrDefault(lease.id, RenewalStatus.RENEWED);
+                settle(lease, attempt, lease.belongsTo(cluster) ? status : RenewalStatus.UNKNOWN, chance);
             }
         }
         if (exceptions.containsValue(RenewalStatus.DENIED)) {
@@ -479,6 +483,7 @@ public final class LeaseKeeper {
         final long id;
         final long ttlNanos;
         final LeaseHolder holder;
+        ClusterIdentity cluster;
         long renewedNanos; // when the last renewal answered was sent
 
         @Nullable
@@ -490,11 +495,20 @@ public final class LeaseKeeper {
         boolean dropped;
         int denials; // since it was renewed last
 
-        KeptLease(long id, long ttlNanos, long renewedNanos, LeaseHolder holder) {
+        KeptLease(long id, ClusterIdentity cluster, long ttlNanos, long renewedNanos, LeaseHolder holder) {
             this.id = id;
+            this.cluster = cluster;
             this.ttlNanos = ttlNanos;
             this.renewedNanos = renewedNanos;
             this.holder = holder;
+        }
+
+        /** Also learns the founding id of a cluster that had none when it granted the lease. */
+        boolean belongsTo(ClusterIdentity answering) {
+            if (answering.continues(cluster)) {
+                cluster = answering;
+            }
+            return answering.sharesLease(id, cluster);
         }
 
         long attemptNanos() {

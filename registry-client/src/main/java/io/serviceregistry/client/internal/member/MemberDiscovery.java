@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.member;
 
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.EndlessLoop;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.call.Scheduler;
@@ -136,7 +137,7 @@ public final class MemberDiscovery implements NodeSelector.Witness {
     private boolean isNews(ListMembersResponse answer) {
         ResponseHeader before = newest;
         boolean older = before != null
-                && before.getClusterId().equals(answer.getHeader().getClusterId())
+                && ClusterIdentity.of(answer.getHeader()).continues(ClusterIdentity.of(before))
                 && answer.getHeader().getLogIndex() < before.getLogIndex()
                 && loop.nowNanos() - newestNanos < OLDER_COUNTS_AFTER_NANOS;
         return !older && answer.getMembersCount() > 0;

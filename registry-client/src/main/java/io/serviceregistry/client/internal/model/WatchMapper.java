@@ -7,6 +7,7 @@ import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.proto.v1.ResumePoint;
 import io.serviceregistry.proto.v1.WatchEvent;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -29,9 +30,12 @@ public final class WatchMapper {
      * A watch that goes on from a revision. On a node that has come that far it needs no majority: what it knows is better
      * than nothing, and its bookmarks say how old that is.
      */
-    public static WatchRequest resume(WatchQuery query, String clusterId, long revision) {
+    public static WatchRequest resume(WatchQuery query, ClusterIdentity cluster, long revision) {
         return request(query, ReadOptions.local())
-                .setResume(ResumePoint.newBuilder().setClusterId(clusterId).setRevision(revision))
+                .setResume(ResumePoint.newBuilder()
+                        .setClusterId(cluster.clusterId())
+                        .setFoundingId(cluster.foundingId())
+                        .setRevision(revision))
                 .build();
     }
 

@@ -13,6 +13,7 @@ import io.serviceregistry.client.ViewListener;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.EndlessLoop;
 import io.serviceregistry.client.internal.call.News;
 import io.serviceregistry.client.internal.call.Scheduler;
@@ -53,7 +54,7 @@ public final class KeptView implements WatchObserver {
     private final Orphans orphans = new Orphans();
     private final EndlessLoop expiry;
     private final List<Registered> listeners = new ArrayList<>();
-    private String clusterId = "";
+    private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
     private List<Instance> told = List.of();
     private EmptyReason whyNone = EmptyReason.UNRECOGNIZED;
     private long revision;
@@ -80,7 +81,7 @@ public final class KeptView implements WatchObserver {
 
     private ServiceSnapshot beginning(Optional<SavedView> saved) {
         if (saved.isPresent()) {
-            clusterId = saved.get().clusterId();
+            cluster = saved.get().cluster();
             revision = saved.get().revision();
             return ServiceSnapshot.cache(
                     revision, saved.get().instances(), saved.get().savedAt());
@@ -158,7 +159,7 @@ public final class KeptView implements WatchObserver {
         Set<InstanceKey> named = step.current().instances().keySet();
         EmptyReason given = step.whyNone().get(query.service());
         boolean sameHistory =
-                step.clusterId().equals(clusterId) && step.current().revision() >= revision;
+                step.cluster().continues(cluster) && step.current().revision() >= revision;
         boolean explained = sameHistory && (given != null || !named.isEmpty());
         if (explained) {
             orphans.clear();
@@ -174,7 +175,7 @@ public final class KeptView implements WatchObserver {
                     orphans.instances().size(),
                     query.service());
         }
-        clusterId = step.clusterId();
+        cluster = step.cluster();
         whyNone = given == null ? EmptyReason.UNRECOGNIZED : given;
         take(step.current().all(), step.current().revision());
         become(null);
@@ -235,7 +236,7 @@ public final class KeptView implements WatchObserver {
                 && current.source() == Source.REGISTRY
                 && !current.all().isEmpty()) {
             saver.save(new SavedView(
-                    clusterId, revision, current.all(), env.wallClock().instant()));
+                    cluster, revision, current.all(), env.wallClock().instant()));
         }
     }
 

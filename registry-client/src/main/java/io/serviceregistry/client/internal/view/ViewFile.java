@@ -2,6 +2,7 @@ package io.serviceregistry.client.internal.view;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.model.AnswerMapper;
 import io.serviceregistry.client.internal.model.WireInstances;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -48,7 +49,8 @@ final class ViewFile {
     void save(SavedView view) throws IOException {
         byte[] answer = DiscoverResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder()
-                        .setClusterId(view.clusterId())
+                        .setClusterId(view.cluster().clusterId())
+                        .setFoundingId(view.cluster().foundingId())
                         .setRevision(view.revision()))
                 .addAllInstances(
                         view.instances().stream().map(WireInstances::of).toList())
@@ -81,7 +83,7 @@ final class ViewFile {
             content.position(HEADER_BYTES);
             DiscoverResponse answer = DiscoverResponse.parseFrom(content.slice());
             return Optional.of(new SavedView(
-                    answer.getHeader().getClusterId(),
+                    ClusterIdentity.of(answer.getHeader()),
                     answer.getHeader().getRevision(),
                     AnswerMapper.instances(answer).instances(),
                     Instant.ofEpochMilli(content.getLong(Long.BYTES + Integer.BYTES))));

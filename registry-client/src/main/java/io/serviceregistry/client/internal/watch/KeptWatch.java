@@ -214,7 +214,7 @@ public final class KeptWatch {
         resumed = watched.isKnown();
         if (resumed) {
             request = WatchMapper.resume(
-                    query, watched.clusterId(), watched.current().revision());
+                    query, watched.cluster(), watched.current().revision());
         } else {
             credentialsAtBegin = env.credentialChanges().getAsLong();
             ReadOptions read = read();

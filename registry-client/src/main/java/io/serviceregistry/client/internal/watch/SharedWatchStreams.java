@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.watch;
 
 import io.serviceregistry.client.internal.call.AttemptFailure;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.io.Reader;
@@ -65,13 +66,14 @@ public final class SharedWatchStreams implements WatchStreams {
         private final Subject subject;
         private final List<Seat> seats = new ArrayList<>();
         private Stream stream = () -> {};
-        private String clusterId;
+        private ClusterIdentity cluster;
         private long revision; // every change up to it that matches was told
         private boolean whole; // no part of a state or of a change is still to come
 
         Shared(Subject subject, WatchRequest request) {
             this.subject = subject;
-            this.clusterId = request.getResume().getClusterId();
+            this.cluster = new ClusterIdentity(
+                    request.getResume().getClusterId(), request.getResume().getFoundingId());
             this.revision = request.getResume().getRevision();
             this.whole = request.hasResume();
         }
@@ -80,7 +82,7 @@ public final class SharedWatchStreams implements WatchStreams {
         public void received(WatchResponse response) {
             switch (response.getContentCase()) {
                 case SYNCED -> {
-                    clusterId = response.getSynced().getHeader().getClusterId();
+                    cluster = ClusterIdentity.of(response.getSynced().getHeader());
                     revision = response.getSynced().getHeader().getRevision();
                     whole = true;
                 }
@@ -115,7 +117,7 @@ public final class SharedWatchStreams implements WatchStreams {
             for (Shared other : List.copyOf(bySubject.getOrDefault(subject, List.of()))) {
                 if (other != this
                         && other.whole
-                        && other.clusterId.equals(clusterId)
+                        && other.cluster.equals(cluster)
                         && other.revision >= revision
                         && other.revision <= upTo) {
                     other.seats.forEach(seat -> seat.shared = this);

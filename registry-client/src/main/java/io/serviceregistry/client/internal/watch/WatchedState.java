@@ -5,6 +5,7 @@ import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.WatchedInstances;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.model.WatchMapper;
 import io.serviceregistry.proto.v1.WatchChanges;
 import io.serviceregistry.proto.v1.WatchResponse;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchedState {
 
     private WatchedInstances current = WatchedInstances.NONE;
-    private String clusterId = "";
+    private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
     private final Map<InstanceKey, Instance> arriving = new HashMap<>();
     private final List<InstanceEvent> unfinished = new ArrayList<>();
 
@@ -33,19 +34,19 @@ final class WatchedState {
         return current;
     }
 
-    /** The cluster that it is of; empty before anything is known. */
-    String clusterId() {
-        return clusterId;
+    /** The cluster that it is of; {@link ClusterIdentity#UNKNOWN} before the first snapshot. */
+    ClusterIdentity cluster() {
+        return cluster;
     }
 
     /** True when a stream can be resumed from it. */
     boolean isKnown() {
-        return !clusterId.isEmpty();
+        return !cluster.clusterId().isEmpty();
     }
 
     /** The next stream begins with a snapshot; until it is there, what is known stays. */
     void forgetPosition() {
-        clusterId = "";
+        cluster = ClusterIdentity.UNKNOWN;
     }
 
     /** A stream begins: what an earlier one left unfinished is void. */
@@ -83,9 +84,9 @@ final class WatchedState {
     private WatchStep synced(WatchSynced synced) {
         WatchedInstances previous = current;
         current = WatchedInstances.copyOf(synced.getHeader().getRevision(), arriving);
-        clusterId = synced.getHeader().getClusterId();
+        cluster = ClusterIdentity.of(synced.getHeader());
         begin();
-        return new WatchStep.Synced(previous, current, clusterId, WatchMapper.whyNone(synced));
+        return new WatchStep.Synced(previous, current, cluster, WatchMapper.whyNone(synced));
     }
 
     private @Nullable WatchStep changed(WatchChanges changes) {

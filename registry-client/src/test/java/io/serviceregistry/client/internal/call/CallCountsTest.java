@@ -16,6 +16,7 @@ import io.serviceregistry.client.testkit.Wire;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,8 @@ class CallCountsTest {
 
     @BeforeEach
     void registryTimeIsKnown() {
-        registryTime.observe(1_000, true, scheduler.nowNanos());
+        registryTime.observe(
+                ResponseHeader.newBuilder().setRegistryTimeMillis(1_000).build(), true, scheduler.nowNanos());
     }
 
     @Test

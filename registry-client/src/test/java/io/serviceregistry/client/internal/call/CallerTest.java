@@ -70,7 +70,8 @@ class CallerTest {
 
     @BeforeEach
     void registryTimeIsKnown() {
-        registryTime.observe(1_000, true, scheduler.nowNanos());
+        registryTime.observe(
+                ResponseHeader.newBuilder().setRegistryTimeMillis(1_000).build(), true, scheduler.nowNanos());
     }
 
     @Nested

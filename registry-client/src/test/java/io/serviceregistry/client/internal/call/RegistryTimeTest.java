@@ -2,6 +2,7 @@ package io.serviceregistry.client.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.proto.v1.ResponseHeader;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -13,8 +14,8 @@ class RegistryTimeTest {
 
     @Test
     void theHighestHeaderStampsRequests() {
-        time.observe(500, true, 0);
-        time.observe(300, true, 1);
+        time.observe(header(7, 500), true, 0);
+        time.observe(header(7, 300), true, 1);
         assertThat(time.stampMillis(2)).isEqualTo(500);
     }
 
@@ -26,14 +27,29 @@ class RegistryTimeTest {
 
     @Test
     void aNodeThatMayLagProvesNothing() {
-        time.observe(500, false, 0);
+        time.observe(header(7, 500), false, 0);
         assertThat(time.isFresh(0)).isFalse();
     }
 
     @Test
     void knowledgeOfAMinuteAgoCountsAsNone() {
-        time.observe(500, true, 0);
+        time.observe(header(7, 500), true, 0);
         assertThat(time.stampMillis(MINUTE - 1)).isEqualTo(500);
         assertThat(time.stampMillis(MINUTE)).isZero();
+    }
+
+    @Test
+    void theTimeOfAWipedClusterIsForgotten() {
+        time.observe(header(7, 500), true, 0);
+        time.observe(header(8, 300), true, 1);
+        assertThat(time.stampMillis(2)).isEqualTo(300);
+    }
+
+    private static ResponseHeader header(long foundingId, long timeMillis) {
+        return ResponseHeader.newBuilder()
+                .setClusterId("east")
+                .setFoundingId(foundingId)
+                .setRegistryTimeMillis(timeMillis)
+                .build();
     }
 }

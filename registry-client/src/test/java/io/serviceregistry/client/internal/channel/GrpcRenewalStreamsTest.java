@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.lease.LeaseKeeper;
 import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.RecordingHolder;
@@ -72,7 +73,12 @@ class GrpcRenewalStreamsTest {
     }
 
     private void renew(long leaseId) {
-        keeper.keep(leaseId, TTL.toNanos(), scheduler.nowNanos() - TTL.toNanos() / 3, holder);
+        keeper.keep(
+                leaseId,
+                new ClusterIdentity("cluster", 0),
+                TTL.toNanos(),
+                scheduler.nowNanos() - TTL.toNanos() / 3,
+                holder);
         scheduler.advance(A_FEW_TICKS);
     }
 

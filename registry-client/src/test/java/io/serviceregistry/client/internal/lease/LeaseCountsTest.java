@@ -10,6 +10,7 @@ import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.News;
 import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.RecordingHolder;
@@ -54,7 +55,11 @@ class LeaseCountsTest {
         long ttlNanos = Duration.ofSeconds(9).toNanos();
         for (long leaseId = 1; leaseId <= 3; leaseId++) {
             keeper.keep(
-                    leaseId, ttlNanos, scheduler.nowNanos() - ttlNanos, new RecordingHolder(scheduler)); // due at once
+                    leaseId,
+                    ClusterIdentity.UNKNOWN,
+                    ttlNanos,
+                    scheduler.nowNanos() - ttlNanos,
+                    new RecordingHolder(scheduler)); // due at once
         }
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(streams.sent()).hasSize(1);

@@ -3,6 +3,7 @@ package io.serviceregistry.client.internal.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.client.RenewalStatus;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.RecordingHolder;
 import io.serviceregistry.client.testkit.Seeds;
@@ -33,6 +34,15 @@ class LeaseKeeperTest {
 
     LeaseKeeperTest() {
         nodes.deliverTo(keeper);
+    }
+
+    @Test
+    void aRenewalByAnotherClusterMeansThatTheLeaseIsUnknown() {
+        keeper.keep(1, new ClusterIdentity("east", 0), TTL.toNanos(), scheduler.nowNanos(), holder);
+
+        scheduler.advance(TTL);
+
+        assertThat(holder.unknown).containsExactly(1L);
     }
 
     @Nested
@@ -66,7 +76,7 @@ class LeaseKeeperTest {
 
         @Test
         void aLeaseGrantedLongAgoIsRenewedAtTheNextTick() {
-            keeper.keep(1, TTL.toNanos(), scheduler.nowNanos() - TTL.toNanos(), holder);
+            keeper.keep(1, ClusterIdentity.UNKNOWN, TTL.toNanos(), scheduler.nowNanos() - TTL.toNanos(), holder);
             scheduler.advance(TICK);
             assertThat(nodes.sent()).hasSize(1);
         }
@@ -84,7 +94,7 @@ class LeaseKeeperTest {
         @Test
         void aThousandLeasesCostAFewMessages() {
             for (int i = 1; i <= 1_000; i++) {
-                keeper.keep(i, Duration.ofSeconds(5).toNanos(), scheduler.nowNanos(), holder);
+                keeper.keep(i, ClusterIdentity.UNKNOWN, Duration.ofSeconds(5).toNanos(), scheduler.nowNanos(), holder);
             }
             scheduler.advance(Duration.ofSeconds(60));
             assertThat(holder.renewals).isGreaterThan(35_000);
@@ -95,7 +105,7 @@ class LeaseKeeperTest {
         @Test
         void aMessageCarriesNoMoreLeasesThanTheSchemaAllows() {
             for (int i = 1; i <= 25_000; i++) {
-                keeper.keep(i, TTL.toNanos(), scheduler.nowNanos() - TTL.toNanos(), holder);
+                keeper.keep(i, ClusterIdentity.UNKNOWN, TTL.toNanos(), scheduler.nowNanos() - TTL.toNanos(), holder);
             }
             scheduler.advance(TICK);
             assertThat(nodes.sent()).extracting(sent -> sent.leaseIds().size()).containsExactly(10_000, 10_000, 5_000);
@@ -214,7 +224,7 @@ class LeaseKeeperTest {
         void aDayLongTtlDoesNotMeanHoursForAHangingNode() {
             nodes.mood("a", Mood.SILENT);
             long day = Duration.ofDays(1).toNanos();
-            keeper.keep(1, day, scheduler.nowNanos() - day, holder);
+            keeper.keep(1, ClusterIdentity.UNKNOWN, day, scheduler.nowNanos() - day, holder);
             scheduler.advance(Duration.ofSeconds(6));
             assertThat(holder.renewals).isEqualTo(1);
         }
@@ -269,7 +279,7 @@ class LeaseKeeperTest {
 
         @Test
         void aHolderThatThrowsHarmsNoOther() {
-            keeper.keep(1, TTL.toNanos(), scheduler.nowNanos(), new ThrowingHolder());
+            keeper.keep(1, ClusterIdentity.UNKNOWN, TTL.toNanos(), scheduler.nowNanos(), new ThrowingHolder());
             keep(2);
             scheduler.advance(Duration.ofMinutes(1));
             assertThat(holder.renewals).isGreaterThan(15);
@@ -305,7 +315,7 @@ class LeaseKeeperTest {
 
     private void keep(long leaseId) {
         holder.renewedAt.put(leaseId, scheduler.nowNanos());
-        keeper.keep(leaseId, TTL.toNanos(), scheduler.nowNanos(), holder);
+        keeper.keep(leaseId, ClusterIdentity.UNKNOWN, TTL.toNanos(), scheduler.nowNanos(), holder);
     }
 
     private void allNodes(Mood mood) {

@@ -14,6 +14,7 @@ import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.Probe;
 import io.serviceregistry.client.StatusOverride;
 import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.node.testkit.Fuzz;
 import io.serviceregistry.node.testkit.Fuzz.NoRefusal;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -71,7 +72,7 @@ class ViewFileFuzzTest {
     void save() throws IOException {
         logger.setLevel(Level.OFF); // a stack trace for each input
         views = new ViewFile(directory, ViewQuery.of("payments"));
-        views.save(new SavedView("cluster", 42, List.of(INSTANCE), Instant.EPOCH));
+        views.save(new SavedView(new ClusterIdentity("cluster", 7), 42, List.of(INSTANCE), Instant.EPOCH));
         try (Stream<Path> files = Files.list(directory)) {
             file = files.findFirst().orElseThrow();
         }

@@ -13,6 +13,7 @@ import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.StatusOverride;
 import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,8 +49,8 @@ class ViewFileTest {
             7,
             0,
             null);
-    private static final SavedView SAVED =
-            new SavedView("cluster", 42, List.of(FULL), Instant.parse("2026-01-01T00:00:00.123Z"));
+    private static final SavedView SAVED = new SavedView(
+            new ClusterIdentity("cluster", 7), 42, List.of(FULL), Instant.parse("2026-01-01T00:00:00.123Z"));
 
     @TempDir
     private Path directory;
@@ -121,7 +122,7 @@ class ViewFileTest {
                 0,
                 null);
         ViewFile file = new ViewFile(directory, QUERY);
-        file.save(new SavedView("cluster", 1, List.of(strange), Instant.EPOCH));
+        file.save(new SavedView(new ClusterIdentity("cluster", 7), 1, List.of(strange), Instant.EPOCH));
         Instance loaded = file.load().orElseThrow().instances().get(0);
         assertThat(loaded.healthy()).isFalse();
         assertThat(loaded.status()).isEqualTo(EffectiveStatus.UNRECOGNIZED);

@@ -24,6 +24,7 @@ public sealed interface Command extends Fingerprint.Part
                 Barrier,
                 CompareStates,
                 RaiseFeatureLevel,
+                FoundCluster,
                 SetGrant,
                 RevokeGrant,
                 SetClosed,
@@ -76,6 +77,8 @@ public sealed interface Command extends Fingerprint.Part
         R compareStates(CompareStates command);
 
         R raiseFeatureLevel(RaiseFeatureLevel command);
+
+        R foundCluster(FoundCluster command);
 
         R setGrant(SetGrant command);
 

@@ -23,6 +23,9 @@ public final class FeatureLevel {
     /** Since this level apply checks the expected revision of a registration. Lower levels log it, but ignore it. */
     public static final int CONDITIONAL_REGISTRATION = 6;
 
+    /** Since this level a cluster has a founding id, and counts its lease ids from it. */
+    public static final int FOUNDING_ID = 6;
+
     /** The highest level that this version understands. A level is never given another meaning. */
     public static final int NEWEST = CONDITIONAL_REGISTRATION;
 

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.command.CompareStates;
 import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.ExpireLeases;
+import io.serviceregistry.node.core.command.FoundCluster;
 import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
@@ -509,6 +510,12 @@ final class Execution implements Command.Visitor<Outcome> {
         if (command.proposerTerm() == term) {
             featureLevel = Math.max(featureLevel, command.level());
         }
+        return Outcome.DONE;
+    }
+
+    @Override
+    public Outcome foundCluster(FoundCluster command) {
+        leases.found(command.foundingId());
         return Outcome.DONE;
     }
 

@@ -18,19 +18,30 @@ final class LeaseTable {
 
     private static final int LEASE = 3;
     private static final int REPLACED = 4;
+    private static final int FOUNDING = 16;
 
     private final Table<Long, ReplacedLease> replaced;
     // These two change together, as within a Table.
     private IdMap<Lease> leases;
     private long sumOfLeases;
     private long nextId;
+    private long foundingId;
 
-    LeaseTable(long nextId, IdMap<Lease> leases, TreePMap<Long, ReplacedLease> replaced) {
+    LeaseTable(long nextId, long foundingId, IdMap<Lease> leases, TreePMap<Long, ReplacedLease> replaced) {
         this.nextId = nextId;
+        this.foundingId = foundingId;
         this.leases = leases;
         this.replaced = new Table<>(REPLACED, replaced);
         for (Lease lease : leases.values()) {
             sumOfLeases += fingerprint(lease);
+        }
+    }
+
+    /** Sets the founding id and counts on from it, unless there is one already. Lease ids never go back. */
+    void found(long proposedId) {
+        if (foundingId == 0) {
+            nextId = Math.max(nextId, proposedId);
+            foundingId = nextId;
         }
     }
 
@@ -71,6 +82,10 @@ final class LeaseTable {
         return replaced.find(leaseId) != null;
     }
 
+    long foundingId() {
+        return foundingId;
+    }
+
     long nextId() {
         return nextId;
     }
@@ -84,7 +99,9 @@ final class LeaseTable {
     }
 
     long sum() {
-        return sumOfLeases + replaced.sum();
+        long founding =
+                foundingId == 0 ? 0 : new Fingerprint(FOUNDING).add(foundingId).value();
+        return sumOfLeases + replaced.sum() + founding;
     }
 
     private void put(Lease lease) {

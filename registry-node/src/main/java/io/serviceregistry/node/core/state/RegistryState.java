@@ -53,7 +53,7 @@ public final class RegistryState implements ReplicatedState {
     public RegistryState(StateImage image) {
         StateImage.Scalars scalars = image.scalars();
         catalog = new Catalog(image.services());
-        leases = new LeaseTable(scalars.nextLeaseId(), image.leases(), image.replacedLeases());
+        leases = new LeaseTable(scalars.nextLeaseId(), scalars.foundingId(), image.leases(), image.replacedLeases());
         overrides = new Overrides(image.overrides());
         governor = new StormGovernor(image.lapses(), image.holds(), catalog.places(), scalars.timeMillis());
         requests = new RequestTable(image.clients(), image.requests());
@@ -189,7 +189,8 @@ public final class RegistryState implements ReplicatedState {
                 begunTerm,
                 forgottenUntilMillis,
                 settings,
-                featureLevel);
+                featureLevel,
+                leases.foundingId());
         return new StateImage(
                 scalars,
                 catalog.services(),

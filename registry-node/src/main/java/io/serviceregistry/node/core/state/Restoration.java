@@ -62,7 +62,8 @@ public final class Restoration {
                 old.begunTerm(),
                 nowMillis - 1,
                 old.settings(),
-                old.featureLevel());
+                old.featureLevel(),
+                0); // The first leader logs a new founding id, so two restores of one backup grant different lease ids.
         StateImage image = new StateImage(
                 scalars,
                 all(backup.services(), this::restored),

@@ -43,6 +43,7 @@ public record StateImage(
      * @param begunTerm the last term whose leader began it in the log
      * @param forgottenUntilMillis requests issued at or before this time may be forgotten
      * @param featureLevel see {@link FeatureLevel}
+     * @param foundingId the first lease id that the cluster counted from its clock; 0 until {@code FoundCluster} is applied
      */
     public record Scalars(
             long term,
@@ -54,12 +55,13 @@ public record StateImage(
             long begunTerm,
             long forgottenUntilMillis,
             ClusterSettings settings,
-            int featureLevel) {}
+            int featureLevel,
+            long foundingId) {}
 
     /** The state before the first entry. */
     public static StateImage empty() {
         return new StateImage(
-                new Scalars(0, 0, 0, 0, 1, 0, 0, 0, ClusterSettings.DEFAULT, FeatureLevel.FIRST),
+                new Scalars(0, 0, 0, 0, 1, 0, 0, 0, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0),
                 TreePMap.empty(),
                 0,
                 IdMap.empty(),
@@ -83,6 +85,11 @@ public record StateImage(
     /** The feature level of this state. */
     public int featureLevel() {
         return scalars.featureLevel();
+    }
+
+    /** The founding id of the cluster, or 0 if it has none yet. */
+    public long foundingId() {
+        return scalars.foundingId();
     }
 
     /** The registry time of this state. */

@@ -135,4 +135,9 @@ public record CatalogView(StateImage image) {
     public Optional<Lease> findLease(long leaseId) {
         return Optional.ofNullable(image.leases().get(leaseId));
     }
+
+    /** Returns the founding id of the cluster, or 0 if it has none yet. */
+    public long foundingId() {
+        return image.foundingId();
+    }
 }

@@ -1,48 +1,73 @@
 package io.serviceregistry.node.http.rest;
 
 import io.serviceregistry.node.service.InvalidFieldException;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.ResumePoint;
+import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** The ids of events: the state that a stream has led its reader to, so that what a reader sends back says where to go on. */
+/**
+ * Tracks where the reader of one watch can resume. As the id of an event, that point is {@code CLUSTER_ID@FOUNDING_ID:REVISION}, without
+ * the founding id if the cluster has none.
+ */
 final class EventId {
-    private static final char BETWEEN = ':';
+    private static final Pattern ID = Pattern.compile("(.+?)(?:@([0-9]{1,16}))?:([^:]+)");
 
-    private EventId() {}
+    private volatile ResumePoint reached;
 
-    /** The id after an event; empty when its reader has no whole state then. */
-    static Optional<String> after(String clusterId, WatchResponse response) {
-        return switch (response.getContentCase()) {
+    /** A resumed stream has no {@code synced} event, so the request names the cluster. */
+    EventId(WatchRequest request) {
+        this.reached = request.getResume();
+    }
+
+    /** Returns the point after an event, or empty if the reader has an incomplete state then. */
+    Optional<ResumePoint> after(WatchResponse response) {
+        ResponseHeader synced = response.getSynced().getHeader();
+        ResumePoint.Builder next = switch (response.getContentCase()) {
             case SYNCED ->
-                Optional.of(id(clusterId, response.getSynced().getHeader().getRevision()));
-            case BOOKMARK -> Optional.of(id(clusterId, response.getBookmark().getRevision()));
+                ResumePoint.newBuilder()
+                        .setClusterId(synced.getClusterId())
+                        .setFoundingId(synced.getFoundingId())
+                        .setRevision(synced.getRevision());
+            case BOOKMARK ->
+                reached.toBuilder().setRevision(response.getBookmark().getRevision());
             case CHANGES ->
                 response.getChanges().getContinues()
-                        ? Optional.empty()
-                        : Optional.of(id(clusterId, response.getChanges().getToRevision()));
-            case SNAPSHOT, RESYNC, CONTENT_NOT_SET -> Optional.empty();
+                        ? null
+                        : reached.toBuilder().setRevision(response.getChanges().getToRevision());
+            case SNAPSHOT, RESYNC, CONTENT_NOT_SET -> null;
         };
-    }
-
-    private static String id(String clusterId, long revision) {
-        return clusterId + BETWEEN + Long.toUnsignedString(revision);
-    }
-
-    /** What an id that came back stands for. */
-    static ResumePoint read(String header, String id) {
-        int between = id.lastIndexOf(BETWEEN);
-        if (between > 0) {
-            try {
-                return ResumePoint.newBuilder()
-                        .setClusterId(id.substring(0, between))
-                        .setRevision(Long.parseUnsignedLong(id.substring(between + 1)))
-                        .build();
-            } catch (NumberFormatException e) {
-                throw wrong(header, id);
-            }
+        if (next == null) {
+            return Optional.empty();
         }
-        throw wrong(header, id);
+        ResumePoint point = next.build();
+        reached = point;
+        return Optional.of(point);
+    }
+
+    static String text(ResumePoint point) {
+        String founding = point.getFoundingId() == 0 ? "" : "@" + point.getFoundingId();
+        return point.getClusterId() + founding + ':' + Long.toUnsignedString(point.getRevision());
+    }
+
+    /** Parses the id that a reader sends in a header. */
+    static ResumePoint read(String header, String id) {
+        Matcher parts = ID.matcher(id);
+        if (!parts.matches()) {
+            throw wrong(header, id);
+        }
+        try {
+            return ResumePoint.newBuilder()
+                    .setClusterId(parts.group(1))
+                    .setFoundingId(parts.group(2) == null ? 0 : Long.parseLong(parts.group(2)))
+                    .setRevision(Long.parseUnsignedLong(parts.group(3)))
+                    .build();
+        } catch (NumberFormatException e) {
+            throw wrong(header, id);
+        }
     }
 
     private static InvalidFieldException wrong(String header, String id) {

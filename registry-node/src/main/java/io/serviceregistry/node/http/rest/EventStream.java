@@ -33,13 +33,13 @@ final class EventStream extends StreamedResponse {
             .build();
 
     private final Answers answers;
-    private final String clusterId;
+    private final EventId ids;
     private final EventSource reader;
 
-    EventStream(ServiceRequestContext ctx, Answers answers, String clusterId, EventSource reader) {
+    EventStream(ServiceRequestContext ctx, Answers answers, EventId ids, EventSource reader) {
         super(ctx, HEADERS);
         this.answers = answers;
-        this.clusterId = clusterId;
+        this.ids = ids;
         this.reader = reader;
     }
 
@@ -53,7 +53,8 @@ final class EventStream extends StreamedResponse {
         event.append("event: ")
                 .append(message.getContentCase().name().toLowerCase(Locale.ROOT))
                 .append('\n');
-        EventId.after(clusterId, message)
+        ids.after(message)
+                .map(EventId::text)
                 .ifPresent(id -> event.append("id: ").append(id).append('\n'));
         int spreadMillis = Math.max(
                 message.getSynced().getReconnectSpreadMillis(),

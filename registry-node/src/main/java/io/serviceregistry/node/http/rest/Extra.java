@@ -54,6 +54,11 @@ record Extra(String name, boolean inQuery, String type, String description) {
                             true,
                             "string",
                             "The `cluster_id` of the answer before. Absent: that of this node. Of another cluster: all that matches."));
+            extras.add(new Extra(
+                    WatchPoll.FOUNDING_ID,
+                    true,
+                    "string",
+                    "The `founding_id` of the previous response. If the cluster has another one: all that matches."));
             extras.add(
                     new Extra(
                             WatchPoll.WAIT,

@@ -9,6 +9,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.http.Problems;
+import io.serviceregistry.proto.v1.ResumePoint;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The first step of a watch, which the answer to a long poll is: the changes that lead to the next state, or a snapshot with all its
  * parts. A bookmark is none: the last of them is the answer when there has been {@link #enough} waiting. Thread-safe.
  *
- * <p>A large step is streamed. Its revision is known only at the end, so it follows the responses.
+ * <p>A large step is streamed. Its position is known only at the end, so it follows the responses.
  */
 final class NextStep extends StreamedResponse {
     private static final ResponseHeaders HEADERS = ResponseHeaders.builder(HttpStatus.OK)
@@ -30,7 +31,7 @@ final class NextStep extends StreamedResponse {
     private static final int MAX_BUFFERED_CHARS = 8 << 10;
 
     private final Answers answers;
-    private final String clusterId;
+    private final EventId ids;
 
     /** The parts that have not been written yet, each after a comma. */
     private String buffered = "";
@@ -39,10 +40,10 @@ final class NextStep extends StreamedResponse {
     private boolean waitedEnough;
     private boolean done;
 
-    NextStep(ServiceRequestContext ctx, Answers answers, String clusterId) {
+    NextStep(ServiceRequestContext ctx, Answers answers, EventId ids) {
         super(ctx, HEADERS);
         this.answers = answers;
-        this.clusterId = clusterId;
+        this.ids = ids;
     }
 
     /** Answers with what there is, unless parts of a step are missing still. */
@@ -74,25 +75,27 @@ final class NextStep extends StreamedResponse {
 
     private void add(WatchResponse part) {
         buffered += ',' + answers.withoutLeaseState(part);
-        Optional<String> revision = EventId.after(clusterId, part)
-                .map(id -> "\"revision\":\""
-                        + Long.toUnsignedString(EventId.read("id", id).getRevision()) + '"');
-        String start = "{\"cluster_id\":\"" + clusterId + "\",";
-        done = revision.isPresent();
+        Optional<String> position = ids.after(part).map(NextStep::position);
+        done = position.isPresent();
         if (done && isStarted()) {
-            write(buffered + "]," + revision.get() + "}\n", true);
+            write(buffered + "]," + position.get() + "}\n", true);
         } else if (done) {
-            byte[] whole = (start + revision.get() + ",\"responses\":[" + buffered.substring(1) + "]}\n")
+            byte[] whole = ('{' + position.get() + ",\"responses\":[" + buffered.substring(1) + "]}\n")
                     .getBytes(StandardCharsets.UTF_8);
             respond(BudgetedResponses.send(ctx, HEADERS, out -> out.write(whole)));
         } else if (isStarted()) {
             write(buffered, false);
         } else if (buffered.length() > MAX_BUFFERED_CHARS) {
-            write(start + "\"responses\":[" + buffered.substring(1), false);
+            write("{\"responses\":[" + buffered.substring(1), false);
         } else {
             return;
         }
         buffered = "";
+    }
+
+    private static String position(ResumePoint point) {
+        return "\"cluster_id\":\"" + point.getClusterId() + "\",\"founding_id\":\"" + point.getFoundingId()
+                + "\",\"revision\":\"" + Long.toUnsignedString(point.getRevision()) + '"';
     }
 
     @Override

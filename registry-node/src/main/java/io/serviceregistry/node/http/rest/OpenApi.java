@@ -129,6 +129,7 @@ final class OpenApi {
             poll.put("type", "object");
             ObjectNode properties = poll.putObject("properties");
             properties.putObject("cluster_id").put("type", "string");
+            properties.putObject("founding_id").put("type", "string");
             properties.putObject("revision").put("type", "string");
             properties.putObject("responses").put("type", "array").set("items", message);
         } else if (binding.method().isServerStreaming()) {

@@ -84,7 +84,7 @@ public final class RestRoutes implements HttpRoutes {
             return new WatchPoll(binding, calls, answers, clusterId);
         }
         return binding.method().isServerStreaming()
-                ? new WatchEvents(binding, calls, answers, clusterId, random)
+                ? new WatchEvents(binding, calls, answers, random)
                 : new RestMethod(binding, calls, answers, clusterId, executor);
     }
 

@@ -22,16 +22,14 @@ final class WatchEvents implements HttpService {
     private final RequestReader reader;
     private final SchemaCalls calls;
     private final Answers answers;
-    private final String clusterId;
     private final RandomGenerator random;
 
     /** {@code random} spreads the readers that come back. */
-    WatchEvents(Binding binding, SchemaCalls calls, Answers answers, String clusterId, RandomGenerator random) {
+    WatchEvents(Binding binding, SchemaCalls calls, Answers answers, RandomGenerator random) {
         this.binding = binding;
         this.reader = new RequestReader(binding);
         this.calls = calls;
         this.answers = answers;
-        this.clusterId = clusterId;
         this.random = random;
     }
 
@@ -49,8 +47,11 @@ final class WatchEvents implements HttpService {
         }
         ObservedRequests.openEnded(ctx);
         ctx.clearRequestTimeout(); // it ends when its reader goes, or takes nothing
-        EventStream stream =
-                new EventStream(ctx, answers, clusterId, EventSource.of(request.headers(), random.nextDouble()));
+        EventStream stream = new EventStream(
+                ctx,
+                answers,
+                new EventId((WatchRequest) message),
+                EventSource.of(request.headers(), random.nextDouble()));
         stream.begin(
                 calls.open(HttpCallers.of(ctx), BudgetedResponses.reservation(ctx), binding.method(), message, stream));
         return stream.response();

@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
 final class WatchPoll implements HttpService {
     static final String AFTER = "after";
     static final String CLUSTER_ID = "cluster_id";
+    static final String FOUNDING_ID = "founding_id";
     static final String WAIT = "wait";
 
     private static final Pattern TIME = Pattern.compile("(\\d{1,6})(ms|s)");
@@ -72,7 +73,7 @@ final class WatchPoll implements HttpService {
         }
         ObservedRequests.openEnded(ctx);
         ctx.setRequestTimeout(TimeoutMode.SET_FROM_NOW, BEGIN.plus(wait));
-        NextStep step = new NextStep(ctx, answers, clusterId);
+        NextStep step = new NextStep(ctx, answers, new EventId((WatchRequest) message));
         step.begin(
                 calls.open(HttpCallers.of(ctx), BudgetedResponses.reservation(ctx), binding.method(), message, step));
         var timeout = ctx.eventLoop().schedule(step::enough, wait.toMillis(), TimeUnit.MILLISECONDS);
@@ -85,14 +86,21 @@ final class WatchPoll implements HttpService {
         reader.read(ctx.rawPath(), query, message);
         String after = one(query, AFTER, "");
         String cluster = one(query, CLUSTER_ID, clusterId);
+        String founding = one(query, FOUNDING_ID, "0");
         if (after.isEmpty()) {
             return message.build();
         }
-        var revision = ResumePoint.getDescriptor().findFieldByNumber(ResumePoint.REVISION_FIELD_NUMBER);
         return ((WatchRequest.Builder) message)
-                .setResume(ResumePoint.newBuilder().setClusterId(cluster).setRevision((long)
-                        FieldText.value(revision, AFTER, after)))
+                .setResume(ResumePoint.newBuilder()
+                        .setClusterId(cluster)
+                        .setFoundingId(number(FOUNDING_ID, founding))
+                        .setRevision(number(AFTER, after)))
                 .build();
+    }
+
+    private static long number(String name, String text) {
+        var uint64 = ResumePoint.getDescriptor().findFieldByNumber(ResumePoint.REVISION_FIELD_NUMBER);
+        return (long) FieldText.value(uint64, name, text);
     }
 
     private static String one(QueryParams query, String name, String absent) {

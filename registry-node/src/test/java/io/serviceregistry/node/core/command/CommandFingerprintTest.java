@@ -58,6 +58,7 @@ class CommandFingerprintTest {
             new Barrier(),
             new CompareStates(1, 2, List.of(new StateReport("n1", 3L), new StateReport("n2", 4L))),
             new RaiseFeatureLevel(1, 2),
+            new FoundCluster(1),
             new SetGrant("token:a", List.of(Gates.rule(Verb.DISCOVER, "payments")), "why", 1_000L, "hash"),
             new RevokeGrant("token:a"),
             new SetClosed(true),

@@ -215,7 +215,7 @@ class FencingTest {
         @Test
         void ofTheLatestReplacedLeasesAreRememberedAndTheLowestForgottenFirst() {
             LeaseTable table = new LeaseTable(
-                    1, StateImage.empty().leases(), StateImage.empty().replacedLeases());
+                    1, 0, StateImage.empty().leases(), StateImage.empty().replacedLeases());
             for (int i = 0; i <= LeaseTable.MAX_REPLACED; i++) {
                 long id = table.grant(Fixtures.key(INSTANCE), Fixtures.TTL_MILLIS, 0)
                         .id();

@@ -15,6 +15,7 @@ import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.testkit.ResponseBudgets;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchBookmark;
+import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import io.serviceregistry.proto.v1.WatchSnapshot;
 import io.serviceregistry.proto.v1.WatchSynced;
@@ -50,14 +51,16 @@ class LeavingReadersTest {
     @Test
     void theReaderOfAnEventStreamMayGoAtAnyStep() {
         leaveAtEachStep(() -> {
-            EventStream stream = new EventStream(ctx, answers, "local", new EventSource(false, 0.5));
+            EventStream stream = new EventStream(
+                    ctx, answers, new EventId(WatchRequest.getDefaultInstance()), new EventSource(false, 0.5));
             return new Opened(stream, stream.response(), stream::begin);
         });
     }
 
     @Test
     void anEventSourceMayLeaveOnceMoreWhileItIsSentAway() {
-        EventStream stream = new EventStream(ctx, answers, "local", new EventSource(true, 0.5));
+        EventStream stream = new EventStream(
+                ctx, answers, new EventId(WatchRequest.getDefaultInstance()), new EventSource(true, 0.5));
         stream.begin(new Stream());
         stream.response().abort();
         assertThatCode(() -> stream.end(AdmissionControl.stopping())).doesNotThrowAnyException();
@@ -66,7 +69,7 @@ class LeavingReadersTest {
     @Test
     void whoPollsMayGoAtAnyStep() {
         leaveAtEachStep(() -> {
-            NextStep step = new NextStep(ctx, answers, "local");
+            NextStep step = new NextStep(ctx, answers, new EventId(WatchRequest.getDefaultInstance()));
             return new Opened(step, step.response(), step::begin);
         });
     }

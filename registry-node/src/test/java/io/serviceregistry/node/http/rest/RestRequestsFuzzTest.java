@@ -42,10 +42,10 @@ class RestRequestsFuzzTest {
     void eventIds() {
         Fuzz.text(
                 getClass(),
-                "prod-1:18446744073709551615",
+                "prod-1@1800000000000123:18446744073709551615",
                 InvalidFieldException.class,
                 id -> assertThat(id)
-                        .startsWith(EventId.read("last-event-id", id).getClusterId() + ':'));
+                        .startsWith(EventId.read("last-event-id", id).getClusterId()));
     }
 
     @Test

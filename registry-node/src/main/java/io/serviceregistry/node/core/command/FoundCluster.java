@@ -1,0 +1,28 @@
+package io.serviceregistry.node.core.command;
+
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.Fingerprint;
+
+/**
+ * Gives the cluster its founding id, which tells its counters from those of any other cluster, including an earlier one with the same
+ * cluster id. The founding id is also the next lease id. Does nothing if the cluster already has one.
+ *
+ * @param foundingId the proposed id; apply uses the next lease id instead if that is higher
+ */
+public record FoundCluster(long foundingId) implements Command {
+
+    @Override
+    public int requiredLevel() {
+        return FeatureLevel.FOUNDING_ID;
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+        return visitor.foundCluster(this);
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint.add(20).add(foundingId);
+    }
+}
