@@ -71,8 +71,7 @@ final class ForwardedKv implements KvApi {
                         1,
                         MAX_BLOCKING_QUERIES + " blocking queries",
                         // The permission may have been revoked during the wait.
-                        () -> send(call, target, new byte[0], timeout)
-                                .thenCompose(response -> authorizeRead(call).thenApply(still -> response))))
+                        () -> send(call, target, new byte[0], timeout, () -> authorizeRead(call))))
                 .thenApply(AggregatedHttpResponse::toHttpResponse);
     }
 
@@ -115,16 +114,18 @@ final class ForwardedKv implements KvApi {
                 otherRequests,
                 1,
                 MAX_OTHER_REQUESTS + " requests",
-                () -> send(call, target, body, ForwardingClient.TIMEOUT));
+                () -> send(call, target, body, ForwardingClient.TIMEOUT, () -> completedFuture(true)));
     }
 
-    private CompletableFuture<AggregatedHttpResponse> send(Call call, String target, byte[] body, Duration timeout) {
+    private CompletableFuture<AggregatedHttpResponse> send(
+            Call call, String target, byte[] body, Duration timeout, Supplier<CompletableFuture<?>> beforeBody) {
         call.extendTimeout(timeout.toMillis());
         return consul.send(
                 call.request().method(),
                 target,
                 body,
                 timeout,
+                beforeBody,
                 call.context().log().whenComplete());
     }
 

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Sends requests to the bridged Consul with the bridge's token. It uses no thread while Consul blocks a query, and follows no redirect.
@@ -61,31 +62,58 @@ final class ForwardingClient {
     }
 
     /**
-     * Returns Consul's response, whatever its status, or fails with a {@link Refusal}.
+     * Returns Consul's response, whatever its status, or fails with a {@link Refusal} or with the failure of {@code beforeBody}.
      *
      * @param target the encoded path below {@code /v1/}, with its query
+     * @param beforeBody runs when Consul has responded. The body stays in its socket until the result completes, and is discarded if it fails
      * @param callerGone aborts the request when it completes
      */
     CompletableFuture<AggregatedHttpResponse> send(
-            HttpMethod method, String target, byte[] body, Duration timeout, CompletableFuture<?> callerGone) {
+            HttpMethod method,
+            String target,
+            byte[] body,
+            Duration timeout,
+            Supplier<CompletableFuture<?>> beforeBody,
+            CompletableFuture<?> callerGone) {
         return CompletableFuture.supplyAsync(() -> request(method, target, body, timeout), executor)
                 .thenCompose(request -> {
                     var exchange = client.sendAsync(request, HttpResponse.BodyHandlers.ofPublisher());
                     var unused = callerGone.thenRun(() -> exchange.cancel(true));
                     return exchange;
                 })
-                .thenCompose(response -> readInTurn(response.body())
-                        .thenApply(bytes -> AggregatedHttpResponse.of(headers(response), HttpData.wrap(bytes))))
-                .exceptionally(failure -> {
-                    Throwable cause = Failures.cause(failure);
-                    // Only the class: the message of an invalid header quotes the token.
-                    throw cause instanceof Refusal refusal
-                            ? refusal
-                            : new Refusal(
-                                    500,
-                                    "No response from the bridged Consul: "
-                                            + cause.getClass().getSimpleName());
-                });
+                .exceptionally(ForwardingClient::fail)
+                .thenCompose(response -> CompletableFuture.completedFuture(beforeBody)
+                        .thenCompose(Supplier::get)
+                        .whenComplete((done, failure) -> {
+                            if (failure != null) {
+                                discard(response.body());
+                            }
+                        })
+                        .thenCompose(done -> read(response).exceptionally(ForwardingClient::fail)));
+    }
+
+    @SuppressWarnings("TypeParameterUnusedInFormals") // never returns
+    private static <T> T fail(Throwable failure) {
+        Throwable cause = Failures.cause(failure);
+        // Only the class: the message of an invalid header quotes the token.
+        throw cause instanceof Refusal refusal
+                ? refusal
+                : new Refusal(
+                        500,
+                        "No response from the bridged Consul: "
+                                + cause.getClass().getSimpleName());
+    }
+
+    private CompletableFuture<AggregatedHttpResponse> read(HttpResponse<Flow.Publisher<List<ByteBuffer>>> response) {
+        return readInTurn(response.body())
+                .thenApply(bytes -> AggregatedHttpResponse.of(headers(response), HttpData.wrap(bytes)));
+    }
+
+    /** A body without a subscriber would keep its connection open. */
+    private static void discard(Flow.Publisher<List<ByteBuffer>> body) {
+        BodyReader reader = new BodyReader();
+        reader.result.cancel(false);
+        body.subscribe(reader);
     }
 
     private HttpRequest request(HttpMethod method, String target, byte[] body, Duration timeout) {

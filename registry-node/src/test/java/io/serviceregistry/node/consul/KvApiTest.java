@@ -2,6 +2,7 @@ package io.serviceregistry.node.consul;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -136,8 +137,15 @@ class KvApiTest {
         var waiting = agent.begin("GET kv/a?index=6", "X-Consul-Token", Gates.token("reader"));
         HttpExchange blocked = next();
         agent.node.operate(new RevokeGrant("token:reader"));
-        respond(blocked, 200, "secret");
+        // The check can take seconds, so it precedes the body: hundreds of bodies would otherwise wait on the heap.
+        blocked.sendResponseHeaders(200, 0);
+        blocked.getResponseBody().flush();
         assertThat(waiting.join().statusCode()).isEqualTo(403);
+        assertThatIOException().as("the connection is closed").isThrownBy(() -> {
+            for (int megabytes = 0; megabytes < 256; megabytes++) {
+                blocked.getResponseBody().write(new byte[1 << 20]);
+            }
+        });
     }
 
     @Test
