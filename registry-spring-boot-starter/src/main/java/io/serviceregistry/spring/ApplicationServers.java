@@ -18,7 +18,10 @@ import org.springframework.util.ClassUtils;
 /** Finds the servers that accept the application's calls: an embedded web server, a servlet container, and a gRPC server. */
 final class ApplicationServers implements SmartApplicationListener {
 
-    /** The events of Spring gRPC, of net.devh's starter and of LogNet's starter. All of them have {@code getServer()}. */
+    /**
+     * The events of Spring gRPC, of net.devh's starter and of LogNet's starter have {@code getServer()}. Other libraries and applications
+     * use the same names for events whose source is the server, or that have no server at all.
+     */
     private static final Set<String> GRPC_EVENTS = Set.of("GrpcServerStartedEvent", "GRpcServerInitializedEvent");
 
     private static final String SERVLET_CONTEXT = "servletContext";
@@ -46,7 +49,10 @@ final class ApplicationServers implements SmartApplicationListener {
 
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
-        if (Reflection.get(event, "getServer") instanceof Server server) {
+        Object announced = ClassUtils.hasMethod(event.getClass(), "getServer")
+                ? Reflection.call(event, "getServer")
+                : event.getSource();
+        if (announced instanceof Server server) {
             grpcServers.removeIf(Server::isShutdown);
             grpcServers.add(server);
         }
@@ -109,7 +115,7 @@ final class ApplicationServers implements SmartApplicationListener {
             return server.getListenSockets().stream()
                     .filter(InetSocketAddress.class::isInstance)
                     .map(InetSocketAddress.class::cast);
-        } catch (IllegalStateException notRunning) {
+        } catch (IllegalStateException | UnsupportedOperationException notListening) {
             return Stream.empty();
         }
     }
