@@ -4,7 +4,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Without the parent: who imports this is told versions of the registry's own modules, and of nothing else. -->
+  <!-- Without the parent: this manages only the registry's own modules and the Protobuf runtime. -->
   <groupId>io.serviceregistry</groupId>
   <artifactId>registry-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>
@@ -51,6 +51,12 @@
         <groupId>io.serviceregistry</groupId>
         <artifactId>registry-node</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <!-- The generated classes do not load on an older runtime. Equal to protobuf.version in the parent. -->
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>4.36.2</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
