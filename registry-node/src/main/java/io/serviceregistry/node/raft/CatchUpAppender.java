@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.time.Clock;
+import java.io.IOException;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -30,12 +31,25 @@ class CatchUpAppender extends GrpcLogAppender {
 
     private final SnapshotSender snapshots;
     private final AppendStream stream;
+    private final JoinTimeout joinTimeout;
     private volatile boolean needsSnapshot;
 
     CatchUpAppender(RaftServer.Division server, LeaderState leaderState, FollowerInfo follower, Clock clock) {
         super(server, leaderState, follower);
         this.snapshots = new SnapshotSender(this, transport(), clock);
         this.stream = new AppendStream(this, clock);
+        this.joinTimeout = new JoinTimeout(this, clock);
+        AppenderRestart.keepVoter(server, leaderState, follower);
+    }
+
+    @Override
+    public void run() throws IOException {
+        try {
+            super.run();
+        } catch (IOException | RuntimeException e) {
+            AppenderRestart.awaitJoin(this, joinTimeout);
+            throw e;
+        }
     }
 
     @Override
@@ -46,6 +60,7 @@ class CatchUpAppender extends GrpcLogAppender {
     /** Sends the snapshot if one is needed, and returns null so that Ratis does not. */
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
+        joinTimeout.check(); // Ratis calls this method before every request, and holds no lock here.
         SnapshotInfo snapshot = super.shouldInstallSnapshot();
         needsSnapshot = snapshot != null && !(isAnswering() && snapshots.send(snapshot));
         return null;

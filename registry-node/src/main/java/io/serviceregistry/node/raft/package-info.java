@@ -35,6 +35,10 @@
  *       <td>{@link SnapshotTransfer}, {@link SnapshotSender}</td><td>SlowLinkClusterTest, SnapshotTransferTest</td><td>-</td></tr>
  *   <tr><td>Entries on a slow link hold up heartbeats, and are sent again while they are in flight</td>
  *       <td>{@link CatchUpAppender}, {@link AppendStream}</td><td>SlowLinkClusterTest</td><td>-</td></tr>
+ *   <tr><td>After an appender fails, a voter counts as a joining node, and a joining node becomes a voter without an appender</td>
+ *       <td>{@link AppenderRestart}</td><td>FailedReplicationClusterTest</td><td>-</td></tr>
+ *   <tr><td>On a busy leader, the join of a node that has died never times out</td>
+ *       <td>{@link JoinTimeout}</td><td>FailedReplicationClusterTest</td><td>-</td></tr>
  *   <tr><td>A candidate that was ordered to stand asks for votes again and again without a pre-vote</td><td>{@link ElectionRounds}</td>
  *       <td>CandidateClusterTest</td><td>-</td></tr>
  *   <tr><td>A thread that was held up after it had counted votes makes the node the leader of a later term</td>
@@ -107,6 +111,8 @@
  *       <td>It loses messages, which Raft allows.</td></tr>
  *   <tr><td>{@code FollowerInfo.setSnapshotIndex}</td><td>{@link SnapshotSender}</td>
  *       <td>As in Ratis' own transfer: the follower has installed the snapshot, or has committed its last entry.</td></tr>
+ *   <tr><td>{@code FollowerInfoImpl.catchUp}, {@code onFollowerSuccessAppendEntries}</td><td>{@link AppenderRestart}, {@link JoinTimeout}</td>
+ *       <td>Neither changes a match index, so neither commits an entry.</td></tr>
  *   <tr><td>{@code getInfo}, {@code getRaftConf}, {@code getRaftLog}, {@code getRaftStorage}</td><td>many</td><td>They read.</td></tr>
  * </table>
  */
