@@ -126,7 +126,8 @@ public final class Reservation implements AutoCloseable {
                 ticket = null;
                 grant(wanted, bytes);
             } else {
-                ticket = granted && former != null
+                // A ticket for another size would be granted and rejected again without end.
+                ticket = granted && former != null && former.bytes() == bytes
                         ? former
                         : wanted.newTicket(this, caller, bytes, budget.clock.monotonicNanos(), onGrant);
                 wanted.waiting.add(ticket);
@@ -164,7 +165,7 @@ public final class Reservation implements AutoCloseable {
                 throw exhausted();
             }
             update(charged, 0, unreadBytes + (bytes > UNCOUNTED_BYTES ? bytes : 0));
-            if (unreadBytes > 0 && budget.sending.add(this)) {
+            if ((unreadBytes > 0 || shared != null) && budget.sending.add(this)) {
                 progressNanos = budget.clock.monotonicNanos();
             }
         }
@@ -191,6 +192,17 @@ public final class Reservation implements AutoCloseable {
             synchronized (budget) {
                 update(queue, reservedBytes, 0);
                 budget.sending.remove(this);
+            }
+            budget.dispatch();
+        }
+    }
+
+    /** Gives up the estimate and the place in the queue. A stream that has ended stays open until its client has read the end. */
+    public void cancelEstimate() {
+        if (used) {
+            synchronized (budget) {
+                leaveQueue();
+                update(queue, 0, unreadBytes);
             }
             budget.dispatch();
         }
@@ -241,8 +253,7 @@ public final class Reservation implements AutoCloseable {
     }
 
     void expire() {
-        Optional.ofNullable(ticket).ifPresent(queue.waiting::remove);
-        ticket = null;
+        leaveQueue();
         expired = true;
     }
 
@@ -250,6 +261,11 @@ public final class Reservation implements AutoCloseable {
     long bytesIn(MemoryQueue kind) {
         return (queue.equals(kind) ? unreadBytes : 0)
                 + (shared != null && shared.queue.equals(kind) ? sharedBytes() : 0);
+    }
+
+    private void leaveQueue() {
+        Optional.ofNullable(ticket).ifPresent(queue.waiting::remove);
+        ticket = null;
     }
 
     private boolean isWaiting() {

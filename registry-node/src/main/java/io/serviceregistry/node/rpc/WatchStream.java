@@ -104,6 +104,7 @@ final class WatchStream implements WatchOutlet {
 
     @Override
     public void end(RuntimeException cause) {
+        reservation.cancelEstimate();
         caller.onError(UnaryCall.error(cause, Kind.READ));
     }
 }

@@ -128,6 +128,30 @@ class ResponseBudgetTest {
     }
 
     @Test
+    void theReaderOfATinySharedResponseDoesNotHoldItForever() {
+        Reservation reader = open("a1");
+        reader.publish("key", "body", 2_000);
+        reader.charge(100);
+        clock.advance(ResponseBudget.MAX_STALL);
+        budget.tick();
+        assertThat(disconnected).containsExactly("a1");
+    }
+
+    @Test
+    void aCallWhoseEstimateHasGrownWaitsForTheNewSize() {
+        send("a1", 3 * MIB);
+        Reservation second = send("a2", 3 * MIB);
+        Reservation growing = open("a3");
+        growing.tryReserve(MIB, () -> built.add("a3"));
+        second.close();
+
+        assertThat(growing.tryReserve(5 * MIB, () -> built.add("a3"))).isFalse();
+
+        assertThat(built).containsExactly("a1", "a2", "a3");
+        assertThat(budget.waiting()).isOne();
+    }
+
+    @Test
     void beyondTheLimitOfCallsOnlyRenewalsAndIdleConnectionsAreAdmitted() {
         ResponseBudget few = new ResponseBudget(MIB, 16, Runnable::run, clock);
         Supplier<Seat> connect = () -> Plaintext.rooms()

@@ -3,6 +3,8 @@ package io.serviceregistry.node.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -10,6 +12,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.serviceregistry.node.connection.Reservation;
 import io.serviceregistry.node.connection.ResponseBudget;
+import io.serviceregistry.node.door.SchemaCalls;
+import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.testkit.ResponseBudgets;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -22,8 +26,12 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -104,6 +112,42 @@ class UntakenAnswersIntegrationTest {
         door.answers.tick();
         assertThat(deaf.awaitEnd()).isEqualTo(Status.Code.CANCELLED);
         await().untilAsserted(() -> assertThat(door.answers.usedBytes()).isZero());
+    }
+
+    @Test
+    void aWatchThatEndsWhileItWaitsKeepsNoMemory() {
+        Reservation others = ResponseBudgets.fillStreams(door.answers);
+        Reservation call = door.answers.open("caller", () -> {});
+        // Its reader never takes the end, so nothing closes the reservation.
+        List<Throwable> ends = new ArrayList<>();
+        MethodDescriptor watch = DiscoverRequest.getDescriptor()
+                .getFile()
+                .findServiceByName("DiscoveryService")
+                .findMethodByName("Watch");
+        new DirectCalls(door.services, 1 << 20)
+                .open(door.asked.element().caller(), call, watch, WatchRequest.getDefaultInstance(), new Ends(ends));
+        assertThat(door.answers.waiting()).isOne();
+
+        door.hub.endAll(AdmissionControl.stopping());
+        others.close();
+
+        assertThat(ends).hasSize(1);
+        await().untilAsserted(() -> assertThat(door.answers.usedBytes()).isZero());
+    }
+
+    private record Ends(List<Throwable> causes) implements SchemaCalls.Reader {
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public void next(Message message) {}
+
+        @Override
+        public void end(@Nullable Throwable cause) {
+            causes.add(Objects.requireNonNull(cause));
+        }
     }
 
     /** Asks, and takes nothing until it is asked for the end. */
