@@ -74,7 +74,7 @@ abstract class StreamedResponse implements SchemaCalls.Reader {
             out = HttpResponse.streaming();
             var unused = out.tryWrite(headers);
             writer = out;
-            started.complete(out);
+            started.complete(HttpResponse.of(out.filter(each -> !(each instanceof HttpData chunk && chunk.isEmpty()))));
         }
         sending = true;
         HttpData data = HttpData.ofUtf8(part);
@@ -89,6 +89,8 @@ abstract class StreamedResponse implements SchemaCalls.Reader {
             out.close();
             return;
         }
+        // A part is consumed before it is written. This marker, which is never sent, is consumed after that.
+        unused = out.tryWrite(HttpData.empty());
         Reservation reservation = BudgetedResponses.reservation(ctx);
         var unusedToo = out.whenConsumed().thenRun(() -> {
             reservation.drained();
