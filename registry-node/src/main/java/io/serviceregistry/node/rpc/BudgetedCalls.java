@@ -14,6 +14,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
 import io.serviceregistry.node.connection.Reservation;
 import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.connection.ResponseBudgetException;
@@ -37,6 +38,8 @@ final class BudgetedCalls extends ServerStreamTracer.Factory implements ServerIn
 
     /** The heap of an open watch, as measured. */
     private static final int CALL_BYTES = 3 << 10;
+
+    private static final String HEALTH_CHECK = HealthGrpc.getCheckMethod().getFullMethodName();
 
     private final ResponseBudget budget;
 
@@ -68,12 +71,13 @@ final class BudgetedCalls extends ServerStreamTracer.Factory implements ServerIn
             context.cancel(new TimeoutException("the response was not read"));
             var unused = connection.reset();
         };
+        String method = call.getMethodDescriptor().getFullMethodName();
         Reservation reservation;
         try {
             reservation = budget.admit(
                     Objects.requireNonNull(call.getAttributes().get(ClientConnections.SEAT)),
                     CALL_BYTES,
-                    CallThreads.isRenewal(call.getMethodDescriptor().getFullMethodName()),
+                    CallThreads.isRenewal(method) || method.equals(HEALTH_CHECK),
                     disconnect);
         } catch (ResponseBudgetException e) {
             StatusRuntimeException full = StatusMapper.toStatus(e, Failures.Kind.WRITE);
