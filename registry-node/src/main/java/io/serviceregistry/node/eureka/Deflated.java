@@ -48,10 +48,6 @@ final class Deflated {
         return blocks.length;
     }
 
-    int plainBytes() {
-        return plainBytes;
-    }
-
     /** The texts as one gzip file (RFC 1952). */
     static byte[] gzip(List<Deflated> texts) {
         int bytes = GZIP_HEADER.length
@@ -71,10 +67,11 @@ final class Deflated {
         return file.array();
     }
 
-    /** The texts as they were. */
-    static byte[] plain(List<Deflated> texts) {
-        byte[] plain = new byte[texts.stream().mapToInt(Deflated::plainBytes).sum()];
-        try (DataInputStream file = new DataInputStream(new GZIPInputStream(new ByteArrayInputStream(gzip(texts))))) {
+    /** The text as it was. */
+    byte[] plain() {
+        byte[] plain = new byte[plainBytes];
+        try (DataInputStream file =
+                new DataInputStream(new GZIPInputStream(new ByteArrayInputStream(gzip(List.of(this)))))) {
             file.readFully(plain);
             return plain;
         } catch (IOException e) {

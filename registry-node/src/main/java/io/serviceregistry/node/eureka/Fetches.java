@@ -99,6 +99,6 @@ final class Fetches {
             return new SharedResponses.Content(version, headers.build(), out -> out.write(Deflated.gzip(parts)));
         }
         return new SharedResponses.Content(
-                version, headers.build(), out -> parts.forEach(part -> out.write(Deflated.plain(List.of(part)))));
+                version, headers.build(), out -> parts.forEach(part -> out.write(part.plain())));
     }
 }
