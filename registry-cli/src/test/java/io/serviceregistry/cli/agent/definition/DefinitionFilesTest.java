@@ -31,12 +31,12 @@ class DefinitionFilesTest {
         Definitions examples = new DefinitionFiles(Path.of("../cluster-config/agent")).definitions();
 
         assertThat(examples.mistakes()).isEmpty();
-        assertThat(examples.instances().values().stream()
+        // Only Docker's HEALTHCHECK yields a known result; a file cannot define one.
+        assertThat(Question.class.getPermittedSubclasses())
+                .filteredOn(kind -> examples.instances().values().stream()
                         .flatMap(each -> each.checks().stream())
-                        .map(check -> check.question().getClass())
-                        .distinct()
-                        .count())
-                .isEqualTo(Question.class.getPermittedSubclasses().length);
+                        .noneMatch(check -> kind.isInstance(check.question())))
+                .containsExactly(Question.Known.class);
     }
 
     @ParameterizedTest
