@@ -1,6 +1,7 @@
 package io.serviceregistry.client.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,6 +18,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,6 +133,15 @@ class LostDataClusterTest {
         assertThat(send(request("/v1/health/service/orders?wait=10m&index=" + consulIndex))
                         .body())
                 .contains("new-2");
+    }
+
+    @Test
+    void aConsulQueryWithACurrentModifyIndexBlocks() throws Exception {
+        String index = json("/v1/catalog/service/orders").at("/1/ModifyIndex").asText();
+        HttpRequest.Builder query =
+                request("/v1/catalog/service/orders?wait=10m&index=" + index).timeout(Duration.ofMillis(500));
+
+        assertThatThrownBy(() -> send(query)).isInstanceOf(HttpTimeoutException.class);
     }
 
     @Test

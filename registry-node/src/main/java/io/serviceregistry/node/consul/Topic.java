@@ -33,13 +33,13 @@ record Topic(Kind kind, String name) {
         return index <= 1 ? index : index + seen.from().view().foundingId();
     }
 
-    /** The inverse of {@link #toHeader}. Returns 0, which never blocks, for the index of an earlier cluster. */
+    /**
+     * The inverse of {@link #toHeader}. A lower number stays as it is: a {@code ModifyIndex} keeps its meaning, and the index of an
+     * earlier cluster is far ahead of every revision, so its query returns immediately.
+     */
     static long fromHeader(long header, Seen seen) {
-        if (header <= 1) {
-            return header;
-        }
         long index = header - seen.from().view().foundingId();
-        return index > 1 ? index : 0;
+        return index > 1 ? index : header;
     }
 
     long index(Catalog catalog) {
