@@ -122,6 +122,15 @@ class LostDataClusterTest {
     }
 
     @Test
+    void aPollWithoutAFoundingIdLearnsItFromABookmark() throws Exception {
+        JsonNode snapshot = json("/v1/watch:poll?services=orders");
+        JsonNode bookmark = json("/v1/watch:poll?services=orders&wait=0s&after="
+                + snapshot.path("revision").asText());
+
+        assertThat(bookmark.path("founding_id")).isEqualTo(snapshot.required("founding_id"));
+    }
+
+    @Test
     void anEventStreamStartsAgain() throws Exception {
         HttpRequest.Builder resume = request("/v1/watch?services=orders").header("Last-Event-ID", eventId);
 

@@ -18,7 +18,7 @@ final class EventId {
 
     private volatile ResumePoint reached;
 
-    /** A resumed stream has no {@code synced} event, so the request names the cluster. */
+    /** A resumed stream has no {@code synced} event, so the request names the cluster until the first bookmark. */
     EventId(WatchRequest request) {
         this.reached = request.getResume();
     }
@@ -33,7 +33,9 @@ final class EventId {
                         .setFoundingId(synced.getFoundingId())
                         .setRevision(synced.getRevision());
             case BOOKMARK ->
-                reached.toBuilder().setRevision(response.getBookmark().getRevision());
+                reached.toBuilder()
+                        .setFoundingId(response.getBookmark().getHeader().getFoundingId())
+                        .setRevision(response.getBookmark().getRevision());
             case CHANGES ->
                 response.getChanges().getContinues()
                         ? null
@@ -71,6 +73,6 @@ final class EventId {
     }
 
     private static InvalidFieldException wrong(String header, String id) {
-        return new InvalidFieldException(header, id, "the id of an event: cluster id, colon, revision");
+        return new InvalidFieldException(header, id, "the id of an event, such as local@1798291234567890:42");
     }
 }
