@@ -45,6 +45,9 @@ public final class TrustedProxies {
         String[] hops = String.join(",", forwardedFor).split(",", -1);
         InetAddress caller = peer;
         for (int i = hops.length - 1; i >= 0 && isTrusted(caller); i--) {
+            if (hops[i].isBlank()) {
+                continue; // RFC 9110 has recipients ignore empty list elements.
+            }
             Optional<InetAddress> hop = Network.findAddress(withoutPort(hops[i].strip()));
             if (hop.isEmpty()) {
                 break;
