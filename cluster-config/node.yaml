@@ -170,7 +170,7 @@ budget:
 
 # A line of JSON for each change that a caller asks this node for.
 audit:
-  # Without a file the lines go to audit.log in the data directory, while the registry is closed. "off" means no file.
+  # Without a file the lines go to audit.log in the data directory, while the registry is closed. "off" is the same as "".
   file: ""
   # At this size the file becomes FILE.1, in place of the former one.
   max-size: 64MB                # 16KB..1024GB
@@ -249,6 +249,7 @@ dns:
   # Up to 8 resolvers, as IP or IP:PORT, for the host names of instances. Behind dnsmasq, such instances resolve only with a recursor.
   recursors: ""
   # The networks whose queries for other domains are forwarded to the recursors. Other callers get REFUSED for those domains.
+  # An empty value means this default.
   recursion-clients: 127.0.0.0/8, ::1
 
 # How long each step of stopping may take, one after the other.
