@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -48,6 +49,11 @@ final class Lobby {
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
     private static final long ASK_EVERY_MILLIS = 200;
 
+    /** Nodes that start together meet within this time. Until then they poll more often, and start no servers for clients. */
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
+
+    private static final long ASK_AT_FIRST_EVERY_MILLIS = 25;
+
     /** The node listens at the same ports right after: they must have been given back, however slow the machine is. */
     private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
 
@@ -58,6 +64,7 @@ final class Lobby {
     private final Clock clock = new SystemClock();
     private final long enteredAtNanos = clock.monotonicNanos();
     private volatile String reason = "";
+    private @Nullable Door forPeers;
 
     Lobby(NodeConfig config, Tls tls, Membership membership, int supportedLevel) {
         this.config = config;
@@ -66,18 +73,25 @@ final class Lobby {
         this.supportedLevel = supportedLevel;
     }
 
-    /** Waits, for as long as it takes, until the node has a part in the cluster. */
+    /** Waits, for as long as it takes, until the node has a part in the cluster. The peer port stays open until {@link #close}. */
     void await() throws IOException, PortInUseException, InterruptedException {
         if (decided(List.of())) {
             return; // alone
         }
-        List<Door> doors = doors();
+        Rooms rooms = Rooms.of(config, clock);
+        List<Door> doors = List.of();
+        forPeers = peerServer(rooms);
+        forPeers.start();
+        long startedAtNanos = clock.monotonicNanos();
         try (MembershipGrpcClient others = others()) {
-            for (Door door : doors) {
-                door.start();
-            }
             while (membership.phase() == Phase.NEW && !decided(ask(others))) {
-                membership.awaitPart(ASK_EVERY_MILLIS);
+                if (doors.isEmpty() && clock.monotonicNanos() - startedAtNanos >= SHORT_WAIT.toNanos()) {
+                    doors = doors(rooms);
+                    for (Door door : doors) {
+                        door.start();
+                    }
+                }
+                membership.awaitPart(doors.isEmpty() ? ASK_AT_FIRST_EVERY_MILLIS : ASK_EVERY_MILLIS);
                 tls.reload(); // it may wait for longer than a certificate lasts, or for the very root that it lacks
             }
         } finally {
@@ -91,15 +105,20 @@ final class Lobby {
                 membership.phase() == Phase.JOINED ? "joined" : "founded");
     }
 
-    /** Returns a server for every port of the node except that of Raft. */
-    private List<Door> doors() {
-        Rooms rooms = Rooms.of(config, clock);
+    /** Frees the peer port. Called as late as possible, because the other founders may still have to reach this node. */
+    void close() throws InterruptedException {
+        if (forPeers != null) {
+            forPeers.close(STOP_WITHIN);
+        }
+    }
+
+    /** Returns a server for every client port, with HTTP last: once a probe succeeds, all ports respond. */
+    private List<Door> doors(Rooms rooms) {
         HttpPorts http = new HttpPorts(config, tls, rooms);
         http.add(() -> List.of(new ProbeRoutes(this::status)));
         http.add(config.consul().door(), () -> server -> {});
         http.add(config.eureka().door(), () -> server -> {});
-        List<Door> doors =
-                new ArrayList<>(http.servers(List.of(new NotReadyRoutes(this::notReady)), CallObserver.NONE));
+        List<Door> doors = new ArrayList<>();
         doors.add(new NotReadyGrpcServer(Listener.forClients(config, tls, rooms), this::notReady));
         if (config.dns().door().enabled()) {
             doors.add(new DnsServer(
@@ -107,10 +126,14 @@ final class Lobby {
                     NodeSettings.responseBudget(Runnable::run, clock),
                     config.dns()));
         }
+        doors.addAll(http.servers(List.of(new NotReadyRoutes(this::notReady)), CallObserver.NONE));
+        return doors;
+    }
+
+    private Door peerServer(Rooms rooms) {
         BindableService introductions = new MembershipGrpcService(
                 config.cluster().id(), membership, List::of, told -> List.of(), supportedLevel);
-        doors.add(new PeerServer(config.node().id(), Listener.forPeers(config, tls, rooms), List.of(introductions)));
-        return doors;
+        return new PeerServer(config.node().id(), Listener.forPeers(config, tls, rooms), List.of(introductions));
     }
 
     private NotServingException notReady() {

@@ -11,12 +11,10 @@ import io.serviceregistry.node.config.Port;
 import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.connection.Rooms;
 import io.serviceregistry.node.directory.DataDirectory;
-import io.serviceregistry.node.directory.StartFailures;
 import io.serviceregistry.node.disk.DiskWatch;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
 import io.serviceregistry.node.door.PortInUseException;
-import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.fault.StartException;
@@ -27,7 +25,6 @@ import io.serviceregistry.node.membership.Introductions;
 import io.serviceregistry.node.membership.LocatedMembers;
 import io.serviceregistry.node.membership.MemberRoster;
 import io.serviceregistry.node.membership.Membership;
-import io.serviceregistry.node.membership.Phase;
 import io.serviceregistry.node.membership.Removal;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.peer.AddressGrpcClient;
@@ -41,6 +38,7 @@ import io.serviceregistry.node.peer.PeerServer;
 import io.serviceregistry.node.raft.NodeWatch;
 import io.serviceregistry.node.raft.RaftSurroundings;
 import io.serviceregistry.node.raft.RatisNode;
+import io.serviceregistry.node.raft.SnapshotPreload;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replica.ReplicaState;
@@ -68,6 +66,7 @@ import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.node.tls.Tls;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
@@ -75,10 +74,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,21 +116,25 @@ public final class Node {
     private final Quarantine quarantine;
     private final NodeSelf self;
     private final ClusterDiary diary;
-    private final NodeMetrics metrics = new NodeMetrics();
     private final AdmissionControl gate;
     private final ResponseBudget responses;
-    private final List<Door> doors;
+    private final Door forNodes;
+    private final Supplier<NodeDoors> forClients;
+    private final List<Door> doors = new CopyOnWriteArrayList<>();
     private final FutureTask<Optional<String>> stop = new FutureTask<>(this::stopParts);
+    private volatile @Nullable NodeMetrics metrics;
     private volatile boolean stopping;
     private volatile boolean proposing = true;
 
-    private Node(
+    /** Builds the parts that Raft needs. The APIs for clients are built by {@link #startParts}, while Raft starts. */
+    Node(
             NodeConfig config,
             Tls tls,
             Auth auth,
             FaultHandler faults,
             DataDirectory directory,
             Membership membership,
+            SnapshotPreload preload,
             NodeParts parts)
             throws IOException, StartException {
         this.config = config;
@@ -158,7 +163,8 @@ public final class Node {
                         clock,
                         threads.timer(),
                         threads.snapshot(),
-                        threads.requests()));
+                        threads.requests(),
+                        preload));
         this.diskWatch = new DiskWatch(
                 raft.disk(), config.disk().slowAfter(), config.disk().failedAfter(), faults, clock, threads.disk());
         quarantine.guard(raft.consensus(), raft);
@@ -195,23 +201,13 @@ public final class Node {
                 auth,
                 clock);
         this.diary = new ClusterDiary(self::status, this::others, peers, clock);
-        NodeMeters meters = new NodeMeters(metrics);
-        meters.bindStatus(self::status);
-        meters.bindTls(tls, clock);
-        meters.bindRooms(rooms);
-        meters.bindRaft(raft, views);
-        meters.bindReplica(replica);
-        meters.bindChecks(checks.counts());
         ReadConsistency reads =
                 new ReadConsistency(parts.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
-        meters.bindReads(reads, replica.barrier());
         this.gate = new AdmissionControl(self, auth, views, replica.barrier(), parts::atTheGate);
-        meters.bindAccess(auth, gate, views);
         this.responses = NodeSettings.responseBudget(threads.rpc(), clock);
-        meters.bindResponses(responses);
         ClusterControl control =
                 new ClusterChanges(roster, raft.consensus(), raft, peers, membership, dialler, book, views);
-        Door forNodes = new PeerServer(
+        this.forNodes = new PeerServer(
                 config.node().id(),
                 Listener.forPeers(config, tls, rooms),
                 List.of(
@@ -229,22 +225,35 @@ public final class Node {
                                 this::votersIfLeading,
                                 addresses::answer,
                                 parts.supportedLevel())));
-        this.doors = Stream.concat(
-                        Stream.of(forNodes),
-                        new NodeDoors(
-                                        config,
-                                        tls,
-                                        rooms,
-                                        roster,
-                                        raft.consensus(),
-                                        useCases(reads, control, clock),
-                                        gate,
-                                        responses,
-                                        metrics,
-                                        clock,
-                                        threads)
-                                .all())
-                .toList();
+        this.forClients = () -> new NodeDoors(
+                config,
+                tls,
+                rooms,
+                roster,
+                raft.consensus(),
+                useCases(reads, control, clock),
+                gate,
+                responses,
+                bindMetrics(rooms, reads, clock),
+                clock,
+                threads);
+    }
+
+    private NodeMetrics bindMetrics(Rooms rooms, ReadConsistency reads, Clock clock) {
+        NodeMetrics bound = new NodeMetrics();
+        metrics = bound;
+        Views views = replica.state().views();
+        NodeMeters meters = new NodeMeters(bound);
+        meters.bindStatus(self::status);
+        meters.bindTls(tls, clock);
+        meters.bindRooms(rooms);
+        meters.bindRaft(raft, views);
+        meters.bindReplica(replica);
+        meters.bindChecks(checks.counts());
+        meters.bindReads(reads, replica.barrier());
+        meters.bindAccess(auth, gate, views);
+        meters.bindResponses(responses);
+        return bound;
     }
 
     /** What the node says of its disk. */
@@ -311,84 +320,25 @@ public final class Node {
 
     /** With parts that a test chooses; otherwise as the public one. */
     static Node start(NodeConfig config, FaultHandler faults, NodeParts parts) throws StartException {
-        config.warnings().forEach(LOG::warn);
-        Tls tls = new Tls(config, new SystemClock());
-        if (tls.status().plaintextBeyondLoopback()) {
-            LOG.warn(
-                    "tls.mode is {}: this node takes plaintext beyond loopback, and whoever reaches its ports can read and change everything",
-                    tls.mode().word());
-        }
-        DataDirectory directory = DataDirectory.open(
-                config.node().dataDir(), config.cluster().id(), config.node().id());
-        Node node = null;
-        try {
-            // Once the directory is there, in which the audit file may be.
-            Auth auth = Auth.of(config.auth(), config.budget(), config.audit(), new SystemClock());
-            Membership membership = findPart(config, tls, directory, parts.supportedLevel());
-            node = new Node(config, tls, auth, faults, directory, membership, parts);
-            node.startParts();
-            return node;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            abandon(node, directory);
-            throw new StartException(
-                    ExitCode.START_FAILED, "the node was stopped before it had a part in the cluster", e);
-        } catch (StartException e) {
-            abandon(node, directory);
-            throw e;
-        } catch (PortInUseException e) {
-            abandon(node, directory);
-            throw new StartException(ExitCode.PORT_BUSY, String.valueOf(e.getMessage()), e);
-        } catch (IOException | RuntimeException e) {
-            abandon(node, directory);
-            throw StartFailures.explain(config, e);
-        }
+        return new NodeStart(config, faults, parts).run();
     }
 
-    private static Membership findPart(NodeConfig config, Tls tls, DataDirectory directory, int supportedLevel)
-            throws StartException, IOException, PortInUseException, InterruptedException {
-        Membership membership = new Membership(
-                config.node().id(),
-                config.cluster().members().stream().map(Member::id).toList(),
-                directory.membership());
-        if (membership.phase() == Phase.REMOVED) {
-            throw new StartException(
-                    ExitCode.REMOVED,
-                    "node.data-dir: " + config.node().dataDir() + " is of a node that was removed from the cluster"
-                            + " (to add it again, empty the directory, start it, and ask for it by registryctl members add "
-                            + config.node().id() + ')');
-        }
-        if (membership.phase() == Phase.NEW) {
-            new Lobby(config, tls, membership, supportedLevel).await();
-        }
-        return membership;
-    }
-
-    private static void abandon(@Nullable Node node, DataDirectory directory) {
-        if (node != null) {
-            var unused = node.stop();
-        } else {
-            closeQuietly(directory);
-        }
-    }
-
-    private void startParts() throws IOException, PortInUseException {
-        for (Door door : doors) {
-            door.start();
-        }
-        raft.start();
-        Thread proposer = NodeThreads.named(config.node().id() + "-propose").newThread(this::propose);
-        proposer.start();
-        long tickNanos = config.lease().tick().toNanos();
-        threads.renewal().scheduleAtFixedRate(replica.renewals()::tick, tickNanos, tickNanos, TimeUnit.NANOSECONDS);
-        threads.timer().scheduleAtFixedRate(this::lookAround, 0, FRESHNESS_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
-        threads.timer().scheduleWithFixedDelay(addresses, 0, ADDRESSES_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
-        long diskTickNanos = DiskWatch.TICK.toNanos();
-        threads.timer().scheduleWithFixedDelay(diskWatch::tick, diskTickNanos, diskTickNanos, TimeUnit.NANOSECONDS);
-        long reloadNanos = config.tls().reloadEvery().toNanos();
-        threads.certificates().scheduleWithFixedDelay(tls::reload, reloadNanos, reloadNanos, TimeUnit.NANOSECONDS);
+    /**
+     * Starts Raft on another thread, and meanwhile the servers: for peers, for gRPC, then the others. The election and the replay of
+     * the log overlap with building the servers, and liveness probes succeed while a large state is loaded.
+     */
+    void startParts() throws IOException, PortInUseException {
         auth.start(config.tls().reloadEvery(), threads.certificates(), threads.issuer(), threads.audit());
-        watchMember();
+        RenewalTicks.drive(replica.renewals(), config.lease().tick(), new SystemClock(), threads.renewal());
+        CompletableFuture<Void> member = CompletableFuture.runAsync(
+                this::startMember, NodeThreads.once(config.node().id() + "-start"));
+        try {
+            open(forNodes);
+            forClients.get().openAll(this::open);
+        } finally {
+            member.exceptionally(failure -> null).join(); // Ratis must not be closed while it starts.
+        }
+        member.join();
         LOG.info(
                 "Node {} of cluster {} listens: clients {}, HTTP {}, nodes {}, Raft {}",
                 config.node().id(),
@@ -397,6 +347,32 @@ public final class Node {
                 config.self().http().map(Object::toString).orElse("none"),
                 config.self().peer(),
                 config.self().raft());
+    }
+
+    private void open(Door door) throws IOException, PortInUseException {
+        try {
+            door.start();
+        } finally {
+            doors.add(door); // One that has failed to start may hold threads, too.
+        }
+        sayWhetherServing();
+    }
+
+    private void startMember() {
+        try {
+            raft.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Thread proposer = NodeThreads.named(config.node().id() + "-propose").newThread(this::propose);
+        proposer.start();
+        threads.timer().scheduleAtFixedRate(this::lookAround, 0, FRESHNESS_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        threads.timer().scheduleWithFixedDelay(addresses, 0, ADDRESSES_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        long diskTickNanos = DiskWatch.TICK.toNanos();
+        threads.timer().scheduleWithFixedDelay(diskWatch::tick, diskTickNanos, diskTickNanos, TimeUnit.NANOSECONDS);
+        long reloadNanos = config.tls().reloadEvery().toNanos();
+        threads.certificates().scheduleWithFixedDelay(tls::reload, reloadNanos, reloadNanos, TimeUnit.NANOSECONDS);
+        watchMember();
     }
 
     private Optional<String> movedTo(String nodeId) {
@@ -446,7 +422,7 @@ public final class Node {
                 .whenComplete((view, failure) -> sayWhetherServing());
     }
 
-    private void sayWhetherServing() {
+    private synchronized void sayWhetherServing() {
         boolean ready = self.status().ready();
         doors.forEach(door -> door.serving(ready));
     }
@@ -486,8 +462,8 @@ public final class Node {
             return new NodeStop(config.node().id(), config.stop(), roster, raft, gate, doors).run(this::closeParts);
         } finally {
             threads.shutdownNow();
-            metrics.close();
-            closeQuietly(directory);
+            Optional.ofNullable(metrics).ifPresent(NodeMetrics::close);
+            NodeStart.closeQuietly(directory);
         }
     }
 
@@ -503,13 +479,5 @@ public final class Node {
         peers.close();
         raft.close();
         auth.audit().flush();
-    }
-
-    private static void closeQuietly(DataDirectory directory) {
-        try {
-            directory.close();
-        } catch (IOException e) {
-            LOG.warn("The data directory was not given free", e);
-        }
     }
 }

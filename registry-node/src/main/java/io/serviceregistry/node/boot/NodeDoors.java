@@ -9,6 +9,7 @@ import io.serviceregistry.node.consul.ConsulDoor;
 import io.serviceregistry.node.dns.DnsServer;
 import io.serviceregistry.node.door.Door;
 import io.serviceregistry.node.door.Listener;
+import io.serviceregistry.node.door.PortInUseException;
 import io.serviceregistry.node.eureka.EurekaDoor;
 import io.serviceregistry.node.eureka.LocalSide;
 import io.serviceregistry.node.http.BrowserRules;
@@ -32,13 +33,13 @@ import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.service.UseCases;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.tls.Tls;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 
-/** The doors of a node for clients, all with the same use cases behind them. A further one is a line in {@link #all}. */
+/** The doors of a node for clients, all with the same use cases behind them. A further one is a line in {@link #openAll}. */
 record NodeDoors(
         NodeConfig config,
         Tls tls,
@@ -53,12 +54,16 @@ record NodeDoors(
         NodeThreads threads) {
     private static final int SHARE_OF_READ_BACK = 64;
 
-    /** All that the configuration asks for; none listens yet. */
-    Stream<Door> all() {
+    /** Starts a server, and stops it with the node. */
+    interface Opener {
+        void open(Door door) throws IOException, PortInUseException;
+    }
+
+    /** Builds and starts the enabled servers. gRPC listens before any class of the HTTP server is loaded. */
+    void openAll(Opener opener) throws IOException, PortInUseException {
         CallMeters calls = new CallMeters(metrics);
         List<BindableService> api = PublicApi.of(useCases, gate, cluster, consensus, threads.backups(), threads.rpc());
-        List<Door> doors = new ArrayList<>();
-        doors.add(new GrpcServer(
+        opener.open(new GrpcServer(
                 Listener.forClients(config, tls, rooms),
                 api.stream()
                         .<BindableService>map(service -> new ObservedService(service, calls, clock))
@@ -67,6 +72,7 @@ record NodeDoors(
                 gate,
                 responses,
                 new CallThreads(threads.rpcRenewals(), threads.rpc())));
+        List<Door> doors = new ArrayList<>();
         HttpPorts http = new HttpPorts(config, tls, rooms);
         http.add(() -> routes(api));
         http.add(config.consul().door(), () -> {
@@ -84,7 +90,9 @@ record NodeDoors(
         if (config.dns().door().enabled()) {
             doors.add(dns(calls));
         }
-        return doors.stream();
+        for (Door door : doors) {
+            opener.open(door);
+        }
     }
 
     private Door dns(CallMeters calls) {

@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.replica.ReplicaThreads;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -124,6 +125,11 @@ record NodeThreads(
             thread.setDaemon(true);
             return thread;
         };
+    }
+
+    /** Runs each task on a new thread, for work that happens once. */
+    static Executor once(String name) {
+        return task -> named(name).newThread(task).start();
     }
 
     ReplicaThreads ofReplica() {

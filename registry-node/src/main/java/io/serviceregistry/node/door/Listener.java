@@ -11,6 +11,10 @@ import io.serviceregistry.node.tls.Tls;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -50,6 +54,22 @@ public record Listener(String key, InetSocketAddress address, Tls tls, Connectio
         return of(config, tls, rooms.peer(), "peer", config.self().peer());
     }
 
+    /** Returns the listeners of all TCP ports of a node. */
+    public static List<Listener> all(NodeConfig config, Tls tls, Rooms rooms) {
+        List<Listener> all = new ArrayList<>();
+        all.add(forPeers(config, tls, rooms));
+        all.add(forClients(config, tls, rooms));
+        forHttp(config, tls, rooms).ifPresent(all::add);
+        for (DoorConfig door : List.of(
+                config.consul().door(), config.eureka().door(), config.dns().door())) {
+            if (door.enabled() && door.hasOwnPort()) {
+                all.add(forDoor(config, door, tls, rooms));
+            }
+        }
+        all.add(of(config, tls, rooms.raft(), "raft", config.self().raft()));
+        return all;
+    }
+
     private static Listener of(NodeConfig config, Tls tls, ConnectionRoom room, String name, Address known) {
         int place = config.cluster().members().stream()
                 .map(Member::id)
@@ -86,6 +106,16 @@ public record Listener(String key, InetSocketAddress address, Tls tls, Connectio
             throw new IOException(
                     key + ": " + address + " (expected: an address of this machine): " + rootMessage(e), e);
         }
+    }
+
+    /** Fails as {@link #listen} would if a server started now. Accepts no connection, and does not reserve the port. */
+    public void requireFree() throws PortInUseException, IOException {
+        listen(() -> {
+            try (Socket probe = new Socket(Proxy.NO_PROXY)) {
+                probe.setReuseAddress(true); // as the servers do, to ignore connections of the previous process
+                probe.bind(address);
+            }
+        });
     }
 
     private static boolean isInUse(Throwable failure) {

@@ -39,9 +39,15 @@ public final class RenewalBatcher {
     private long refused;
     private final LongAdder renewals = new LongAdder();
     private final LongAdder batches = new LongAdder();
+    private volatile Runnable onFirstWaiting = () -> {};
 
     public RenewalBatcher(Writes writes) {
         this.writes = writes;
+    }
+
+    /** Sets the listener for the first renewal after each tick, which needs another {@link #tick}. It must not block. */
+    public void onFirstWaiting(Runnable listener) {
+        onFirstWaiting = listener;
     }
 
     /**
@@ -63,14 +69,19 @@ public final class RenewalBatcher {
                     "leaseIds.length: " + leaseIds.length + " (expected: <= " + RenewLeases.MAX_LEASES + ')');
         }
         CompletableFuture<Result> done = new CompletableFuture<>();
+        boolean first;
         synchronized (lock) {
             if (waitingLeases + leaseIds.length > MAX_WAITING_LEASES) {
                 refused += leaseIds.length;
                 done.completeExceptionally(new NotProposedException(Reason.OVERLOADED));
                 return done;
             }
+            first = waiting.isEmpty();
             waiting.add(new Waiter(leaseIds, rightsBefore, done));
             waitingLeases += leaseIds.length;
+        }
+        if (first) {
+            onFirstWaiting.run();
         }
         return done;
     }

@@ -23,6 +23,7 @@ import java.util.function.Function;
  * @param timer runs short tasks
  * @param snapshotWriter runs one task at a time, off every other thread
  * @param requests runs what waits for Ratis' lock, off every other thread; may refuse what it has no room for
+ * @param preload the newest snapshot, which may already be in memory
  */
 public record RaftSurroundings(
         LogApplier applier,
@@ -33,4 +34,5 @@ public record RaftSurroundings(
         Clock clock,
         ScheduledExecutorService timer,
         Executor snapshotWriter,
-        Executor requests) {}
+        Executor requests,
+        SnapshotPreload preload) {}

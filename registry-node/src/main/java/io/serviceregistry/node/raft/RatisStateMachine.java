@@ -49,6 +49,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final String clusterId;
     private final LogApplier applier;
     private final BackgroundSnapshots snapshots;
+    private final SnapshotPreload preload;
     private final FaultHandler faults;
     private final LowWaterMark lowWater;
     private final ConfigurationFile configurationFile;
@@ -71,6 +72,7 @@ final class RatisStateMachine extends BaseStateMachine {
             TermOrderGuard order) {
         this.clusterId = clusterId;
         this.applier = surroundings.applier();
+        this.preload = surroundings.preload();
         this.snapshots = snapshots;
         this.lowWater = lowWater;
         this.configurationFile = configurationFile;
@@ -164,12 +166,13 @@ final class RatisStateMachine extends BaseStateMachine {
     private void load() throws IOException {
         SnapshotInfo latest = storage.getLatestSnapshot();
         if (latest == null) {
+            preload.discard();
             return;
         }
         Path file = storage.file(latest.getTermIndex());
         // Ratis forces neither an installed snapshot nor the directory that it puts in place with it.
         SnapshotFile.fsync(file);
-        RegistryState restored = SnapshotFile.readState(file, clusterId);
+        RegistryState restored = preload.readState(file, clusterId);
         restored.skipTo(latest.getTerm(), latest.getIndex());
         setLastAppliedTermIndex(latest.getTermIndex());
         snapshots.loaded(latest.getTermIndex(), applier.restore(restored));

@@ -1,0 +1,86 @@
+package io.serviceregistry.node.raft;
+
+import io.serviceregistry.node.codec.SnapshotFile;
+import io.serviceregistry.node.core.state.RegistryState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the newest snapshot in the background while the rest of the node is built. It writes nothing and decides nothing: if it has
+ * failed, or if the file has been replaced meanwhile, {@link #readState} reads the requested file as if there were no preload.
+ * Thread-safe.
+ */
+public final class SnapshotPreload {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotPreload.class);
+
+    /** Distinguishes a file from another one that is later moved to the same path. */
+    private record Identity(Path file, @Nullable Object key, long size, FileTime modified) {
+        static Identity of(Path file) throws IOException {
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return new Identity(
+                    file.toRealPath(), attributes.fileKey(), attributes.size(), attributes.lastModifiedTime());
+        }
+    }
+
+    private record Loaded(Identity identity, RegistryState state) {}
+
+    /** Null once it has been used: a state is mutable, and must not stay in memory after it is replaced. */
+    private final AtomicReference<@Nullable CompletableFuture<Optional<Loaded>>> pending;
+
+    private SnapshotPreload(@Nullable CompletableFuture<Optional<Loaded>> pending) {
+        this.pending = new AtomicReference<>(pending);
+    }
+
+    /** Returns an instance that has preloaded nothing. */
+    public static SnapshotPreload none() {
+        return new SnapshotPreload(null);
+    }
+
+    /** Starts to read the newest snapshot below {@link RaftSettings#storageDir}, if there is one. */
+    public static SnapshotPreload start(Path storageDir, String clusterId, Executor executor) {
+        return new SnapshotPreload(CompletableFuture.supplyAsync(() -> load(storageDir, clusterId), executor));
+    }
+
+    private static Optional<Loaded> load(Path storageDir, String clusterId) {
+        Path directory = storageDir
+                .resolve(RatisNode.groupUuid(clusterId).toString())
+                .resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
+        try {
+            List<Path> files = Files.isDirectory(directory) ? SnapshotDirectory.files(directory) : List.of();
+            if (files.isEmpty()) {
+                return Optional.empty();
+            }
+            Identity identity = Identity.of(files.get(0));
+            return Optional.of(new Loaded(identity, SnapshotFile.readState(identity.file(), clusterId)));
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Failed to preload a snapshot from {}", directory, e);
+            return Optional.empty();
+        }
+    }
+
+    /** As {@link SnapshotFile#readState}. The first call waits for the preload. */
+    RegistryState readState(Path file, String clusterId) throws IOException {
+        CompletableFuture<Optional<Loaded>> first = pending.getAndSet(null);
+        Optional<Loaded> loaded = first == null ? Optional.empty() : first.join();
+        return loaded.isPresent() && loaded.get().identity().equals(Identity.of(file))
+                ? loaded.get().state()
+                : SnapshotFile.readState(file, clusterId);
+    }
+
+    /** Releases the preloaded state if it has not been used. */
+    void discard() {
+        pending.set(null);
+    }
+}
