@@ -56,6 +56,7 @@ public final class RatisNode implements Electorate {
     private final RaftServer.Division division;
     private final BackgroundSnapshots snapshots;
     private final MarkRaiser raiseMark;
+    private final RetainedLog retained;
     private final Executor snapshotWriter;
     private final RatisReplicator replicator;
     private final RatisConsensusView consensus;
@@ -138,6 +139,7 @@ public final class RatisNode implements Electorate {
         this.requests = new RatisRequests(server, groupId, surroundings.requests());
         this.members = KnownMembers.of(division.getRaftConf());
         this.raiseMark = new MarkRaiser(lowWater, division, surroundings.faults());
+        this.retained = new RetainedLog(division, lowWater.mark().index());
         this.replicator = new RatisReplicator(division);
         this.consensus = new RatisConsensusView(
                 division, stateMachine, surroundings.applier().judge());
@@ -175,6 +177,7 @@ public final class RatisNode implements Electorate {
     public void start() throws IOException {
         server.start();
         started = true;
+        retained.commitToMark();
         var unused = timer.scheduleWithFixedDelay(
                 () -> snapshotWriter.execute(raiseMark), MARK_MILLIS, MARK_MILLIS, TimeUnit.MILLISECONDS);
         var listening =

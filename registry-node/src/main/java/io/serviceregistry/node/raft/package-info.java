@@ -113,6 +113,8 @@
  *       <td>As in Ratis' own transfer: the follower has installed the snapshot, or has committed its last entry.</td></tr>
  *   <tr><td>{@code FollowerInfoImpl.catchUp}, {@code onFollowerSuccessAppendEntries}</td><td>{@link AppenderRestart}, {@link JoinTimeout}</td>
  *       <td>Neither changes a match index, so neither commits an entry.</td></tr>
+ *   <tr><td>{@code RaftLog.updateCommitIndex}</td><td>{@link RetainedLog}, at the start</td>
+ *       <td>It restores a commit index that this node had before, and only if the log still reaches it.</td></tr>
  *   <tr><td>{@code getInfo}, {@code getRaftConf}, {@code getRaftLog}, {@code getRaftStorage}</td><td>many</td><td>They read.</td></tr>
  * </table>
  */

@@ -32,4 +32,22 @@ class AppliedEntriesClusterTest {
             assertThat(member.faults()).isEmpty();
         }
     }
+
+    @Test
+    void aRestartedMemberAppliesItsCommittedLogWithoutALeader() {
+        RaftMembers members = new RaftMembers(directory, 1);
+        RaftSettings prompt = members.settings("n1", Duration.ofMillis(300), Duration.ofMillis(600));
+        try (RaftMember member = new RaftMember(prompt, List.of())) {
+            await().atMost(PATIENCE).until(member::leads);
+            member.propose(Fixtures.register("payments/p1")).join();
+        }
+
+        RaftSettings neverElected = members.settings("n1", Duration.ofMinutes(10), Duration.ofMinutes(20));
+        try (RaftMember member = new RaftMember(neverElected, List.of())) {
+            await().atMost(PATIENCE).until(() -> member.knows("payments/p1"));
+
+            assertThat(member.leads()).isFalse();
+            assertThat(member.faults()).isEmpty();
+        }
+    }
 }
