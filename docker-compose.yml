@@ -45,9 +45,11 @@ x-node: &node
   # A file for each connection; half of them may be watches (watch.max-watches).
   ulimits: { nofile: 16384 }
 
-# So that `docker compose exec n1 registryctl cluster status` finds the nodes.
 x-environment: &environment
+  # So that `docker compose exec n1 registryctl cluster status` finds the nodes.
   REGISTRY_ADDRESSES: n1:7401,n2:7402,n3:7403
+  # A node that returns with an empty volume is replaced while a majority of the nodes runs.
+  REGISTRY_MEMBERSHIP_AUTO_REPLACE: "true"
 
 x-healthcheck: &healthcheck
   interval: 5s

@@ -38,6 +38,11 @@ node:
   # Where it stands, such as eu-1a. A node of another zone, if one serves, confirms the checks that this one finds critical.
   zone: ""
 
+membership:
+  # Replaces a member that returns with an empty data directory, if a majority of the members responds. It must be true on
+  # that member and on the leader. See "Replace a lost disk" in docs/members.md.
+  auto-replace: false
+
 raft:
   # A node that hears nothing from a leader stands for election after a time between these two. Shorter finds a dead
   # leader sooner; too short takes a pause for a death. The maximum is at least 1.5 times the minimum.

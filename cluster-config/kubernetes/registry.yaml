@@ -43,6 +43,9 @@ data:
       # Within the volume, whose own directory belongs to root.
       data-dir: /var/lib/registry/data
       bind-host: 0.0.0.0
+    membership:
+      # A pod that returns with an empty volume is replaced while the other two run.
+      auto-replace: true
     log:
       format: json
 ---
@@ -177,7 +180,7 @@ spec:
           configMap: { name: registry }
         - name: tmp
           emptyDir: { medium: Memory, sizeLimit: 64Mi }
-  # A node that has lost its data must not come back under its old id: volumes stay when the set goes.
+  # Volumes outlive the set: a majority of them must keep their data.
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
   volumeClaimTemplates:
     - metadata:

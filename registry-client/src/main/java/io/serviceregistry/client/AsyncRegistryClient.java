@@ -14,6 +14,8 @@ import io.serviceregistry.proto.v1.ReleaseHoldResponse;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
 import io.serviceregistry.proto.v1.RemoveMemberResponse;
 import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.ReplaceMemberRequest;
+import io.serviceregistry.proto.v1.ReplaceMemberResponse;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.proto.v1.RevokeGrantResponse;
 import io.serviceregistry.proto.v1.SetAccessModeResponse;
@@ -169,6 +171,14 @@ public final class AsyncRegistryClient {
         return calls().removeMember(
                         RemoveMemberRequest.newBuilder().setNodeId(nodeId).build())
                 .thenApply(RemoveMemberResponse::getHeader)
+                .thenApply(AnswerMapper::header);
+    }
+
+    /** Replaces the lost disk of a member; see {@link RegistryClient#replaceMember}. */
+    public CompletableFuture<AnswerHeader> replaceMember(String nodeId) {
+        return calls().replaceMember(
+                        ReplaceMemberRequest.newBuilder().setNodeId(nodeId).build())
+                .thenApply(ReplaceMemberResponse::getHeader)
                 .thenApply(AnswerMapper::header);
     }
 

@@ -313,6 +313,17 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
+     * Replaces the lost disk of a member that runs with an empty data directory, and returns when the member votes again. If the outcome
+     * is indeterminate, call it again to resume the replacement.
+     *
+     * @throws MemberNotFoundException if there is no such member
+     * @throws MembershipRefusedException if the member has its data, if it does not respond, or if no majority of the members responds
+     */
+    public AnswerHeader replaceMember(String nodeId) {
+        return join(async.replaceMember(nodeId), true);
+    }
+
+    /**
      * Hands leadership to a node, by its id. Not repeated once it may have been done.
      *
      * @throws MembershipRefusedException if the members are being changed

@@ -37,6 +37,7 @@ final class Examples {
         members list
         members add n4 --grpc n4:7401 --peer n4:7701 --raft n4:7601
         members remove n4
+        members replace n2
         backup save registry.backup
         backup verify registry.backup
         backup inspect registry.backup

@@ -12,6 +12,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,13 @@ final class MemberProgress {
     private Patience withoutLeader;
     private String printed = "";
 
+    /** The state of the member that completes a change. */
+    enum Goal {
+        VOTES,
+        REMOVED,
+        REPLACED
+    }
+
     MemberProgress(Session session) {
         this.session = session;
         this.overall = Patience.of(session.clock(), session.options().timeoutOr(DEFAULT_LIMIT), INTERVAL);
@@ -54,7 +62,7 @@ final class MemberProgress {
      *
      * @throws RegistryException if the change is rejected, if the time limit has passed, or if no leader was seen for the timeout of a call
      */
-    void until(String node, boolean voter, Function<AsyncRegistryClient, CompletableFuture<AnswerHeader>> change) {
+    void until(String node, Goal goal, Function<AsyncRegistryClient, CompletableFuture<AnswerHeader>> change) {
         RegistryException indeterminate = null;
         Duration deadline = session.options().timeout();
         while (true) {
@@ -67,7 +75,7 @@ final class MemberProgress {
                 if (failure.outcome() == Outcome.INDETERMINATE) {
                     indeterminate = failure;
                 }
-                if (indeterminate != null && isDone(client, node, voter)) {
+                if (indeterminate != null && isDone(client, node, goal)) {
                     return;
                 }
                 if (!isRetryable(failure)) {
@@ -107,10 +115,17 @@ final class MemberProgress {
         }
     }
 
-    private static boolean isDone(RegistryClient client, String node, boolean voter) {
+    private static boolean isDone(RegistryClient client, String node, Goal goal) {
         List<Member> known = members(client).join();
-        return !known.isEmpty()
-                && known.stream().anyMatch(member -> member.nodeId().equals(node) && member.voter()) == voter;
+        Optional<Member> voter = known.stream()
+                .filter(member -> member.nodeId().equals(node) && member.voter())
+                .findAny();
+        return switch (goal) {
+            case VOTES -> voter.isPresent();
+            case REMOVED -> !known.isEmpty() && voter.isEmpty();
+            // Before its removal, an empty member is listed as a voter too, but reports no status.
+            case REPLACED -> voter.map(Member::status).isPresent();
+        };
     }
 
     /** Completes with an empty list if no node responds. */

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.command;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.command.MemberProgress.Goal;
 import io.serviceregistry.cli.output.Table;
 import io.serviceregistry.cli.output.WriteJson;
 import io.serviceregistry.client.Member;
@@ -100,10 +101,38 @@ final class MembersCommand extends CommandGroup {
         @Override
         public Integer call() {
             NewMember member = new NewMember(node, grpc, peer, raft, http);
-            new MemberProgress(session).until(node, true, client -> client.addMember(member));
+            new MemberProgress(session).until(node, Goal.VOTES, client -> client.addMember(member));
             session.answer(
                     WriteJson.empty().put("member", node),
                     () -> session.terminal().answer("Added " + node + ": it votes."));
+            return 0;
+        }
+    }
+
+    /** Replaces a member's lost disk. */
+    @Command(
+            name = "replace",
+            description = {
+                "Replace the lost disk of a member. Start the node with an empty data directory first.",
+                "Removes the member and adds it again with the same addresses. Repeat the command if it was interrupted.",
+                "Waits for --timeout if it is given; otherwise for up to 10m while the cluster has a leader."
+            })
+    static final class Replace implements Callable<Integer> {
+        private final Session session;
+
+        @Parameters(index = "0", paramLabel = "NODE", description = "Its id.")
+        private String node = "";
+
+        Replace(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            new MemberProgress(session).until(node, Goal.REPLACED, client -> client.replaceMember(node));
+            session.answer(
+                    WriteJson.empty().put("member", node),
+                    () -> session.terminal().answer("Replaced " + node + ": it votes."));
             return 0;
         }
     }
@@ -127,7 +156,7 @@ final class MembersCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            new MemberProgress(session).until(node, false, client -> client.removeMember(node));
+            new MemberProgress(session).until(node, Goal.REMOVED, client -> client.removeMember(node));
             session.answer(
                     WriteJson.empty().put("member", node),
                     () -> session.terminal().answer("Removed " + node + '.'));

@@ -79,6 +79,7 @@ public final class RegistryCtl extends CommandGroup {
                 .addSubcommand(new CommandLine(new MembersCommand())
                         .addSubcommand(new MembersCommand.ListAll(session))
                         .addSubcommand(new MembersCommand.Add(session))
+                        .addSubcommand(new MembersCommand.Replace(session))
                         .addSubcommand(new MembersCommand.Remove(session)))
                 .addSubcommand(new CommandLine(new BackupCommand())
                         .addSubcommand(new BackupCommand.Save(session))

@@ -22,6 +22,7 @@ class TimeoutClusterTest {
             strings = {
                 "members add n4 --grpc 127.0.0.1:1 --peer 127.0.0.1:2 --raft 127.0.0.1:3",
                 "members remove n1",
+                "members replace n1",
                 "members list",
                 "backup save DIR/backup",
                 "access check",

@@ -13,12 +13,15 @@ import io.serviceregistry.node.door.PortInUseException;
 import io.serviceregistry.node.http.NotReadyRoutes;
 import io.serviceregistry.node.http.ProbeRoutes;
 import io.serviceregistry.node.membership.Founding;
+import io.serviceregistry.node.membership.LostDiskAdvice;
 import io.serviceregistry.node.membership.Membership;
 import io.serviceregistry.node.membership.Phase;
+import io.serviceregistry.node.membership.ReplacementRequester;
 import io.serviceregistry.node.membership.Standing;
 import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.PeerServer;
+import io.serviceregistry.node.peer.ReplacementGrpcClient;
 import io.serviceregistry.node.rpc.NotReadyGrpcServer;
 import io.serviceregistry.node.service.NodeStatus;
 import io.serviceregistry.node.service.NotServingException;
@@ -63,6 +66,7 @@ final class Lobby {
     private final int supportedLevel;
     private final Clock clock = new SystemClock();
     private final long enteredAtNanos = clock.monotonicNanos();
+    private final ReplacementRequester replacement;
     private volatile String reason = "";
     private @Nullable Door forPeers;
 
@@ -71,6 +75,12 @@ final class Lobby {
         this.tls = tls;
         this.membership = membership;
         this.supportedLevel = supportedLevel;
+        this.replacement = new ReplacementRequester(
+                config.cluster(),
+                membership,
+                new ReplacementGrpcClient(config.cluster().id(), tls, clock),
+                clock,
+                Runnable::run); // no client is served yet, so a write may block the connection's thread
     }
 
     /** Waits, for as long as it takes, until the node has a part in the cluster. The peer port stays open until {@link #close}. */
@@ -147,8 +157,20 @@ final class Lobby {
             return true;
         }
         boolean outsider = decision instanceof Founding.Outsider;
-        say(reasonOf(decision), outsider);
+        String advice = LostDiskAdvice.of(membership.standing(), answers);
+        if (outsider && config.membership().autoReplace()) {
+            replacement.poll();
+            advice = replacementStatus() + advice;
+        }
+        say(reasonOf(decision) + (advice.isEmpty() ? "" : " (" + advice + ')'), outsider);
         return false;
+    }
+
+    private String replacementStatus() {
+        String obstacle = replacement.obstacle();
+        return obstacle.isEmpty()
+                ? "automatic replacement is requested; if it does not start, "
+                : "no automatic replacement: " + obstacle + "; ";
     }
 
     private static String reasonOf(Founding.Decision decision) {

@@ -26,6 +26,7 @@ import io.serviceregistry.node.membership.LocatedMembers;
 import io.serviceregistry.node.membership.MemberRoster;
 import io.serviceregistry.node.membership.Membership;
 import io.serviceregistry.node.membership.Removal;
+import io.serviceregistry.node.membership.ReplacementHandler;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.peer.AddressGrpcClient;
 import io.serviceregistry.node.peer.CheckerGrpcClient;
@@ -35,6 +36,7 @@ import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.node.peer.PeerGrpcService;
 import io.serviceregistry.node.peer.PeerServer;
+import io.serviceregistry.node.peer.ReplacementGrpcService;
 import io.serviceregistry.node.raft.NodeWatch;
 import io.serviceregistry.node.raft.RaftSurroundings;
 import io.serviceregistry.node.raft.RatisNode;
@@ -205,7 +207,7 @@ public final class Node {
                 new ReadConsistency(parts.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
         this.gate = new AdmissionControl(self, auth, views, replica.barrier(), parts::atTheGate);
         this.responses = NodeSettings.responseBudget(threads.rpc(), clock);
-        ClusterControl control =
+        ClusterChanges control =
                 new ClusterChanges(roster, raft.consensus(), raft, peers, membership, dialler, book, views);
         this.forNodes = new PeerServer(
                 config.node().id(),
@@ -219,6 +221,10 @@ public final class Node {
                                 state.notes()::at,
                                 self::status),
                         new CheckerGrpcService(roster, checks),
+                        new ReplacementGrpcService(
+                                roster.id(),
+                                new ReplacementHandler(
+                                        control, config.membership().autoReplace())),
                         new MembershipGrpcService(
                                 roster.id(),
                                 membership,
@@ -373,6 +379,9 @@ public final class Node {
         long reloadNanos = config.tls().reloadEvery().toNanos();
         threads.certificates().scheduleWithFixedDelay(tls::reload, reloadNanos, reloadNanos, TimeUnit.NANOSECONDS);
         watchMember();
+        if (removal.membership().isReplacing()) {
+            new PendingReplacement(config, removal.membership(), raft.consensus(), this::isReady, threads).start(tls);
+        }
     }
 
     private Optional<String> movedTo(String nodeId) {

@@ -51,6 +51,7 @@ final class ConfigKeys {
         keys.put("node.data-dir", REQUIRED);
         keys.put(BIND_HOST, "");
         keys.put(SelfConfig.ZONE, "");
+        keys.put(MembershipConfig.AUTO_REPLACE, "false");
         keys.put("raft.election-timeout-min", "500ms");
         keys.put("raft.election-timeout-max", "1000ms");
         keys.put("raft.request-timeout", "2s");

@@ -12,6 +12,7 @@ import java.util.List;
 public record NodeConfig(
         ClusterConfig cluster,
         SelfConfig node,
+        MembershipConfig membership,
         RaftConfig raft,
         DiskConfig disk,
         LeaseConfig lease,

@@ -52,6 +52,7 @@ public final class NodeConfigLoader {
                         dataDir,
                         values.text(ConfigKeys.BIND_HOST),
                         values.text(SelfConfig.ZONE)),
+                new MembershipConfig(values.flag(MembershipConfig.AUTO_REPLACE)),
                 new RaftConfig(
                         values.duration("raft.election-timeout-min"),
                         values.duration("raft.election-timeout-max"),

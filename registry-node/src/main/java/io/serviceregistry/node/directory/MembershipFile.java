@@ -16,6 +16,7 @@ import java.util.TreeMap;
 /** The record in a data directory, {@code membership.properties}. */
 public final class MembershipFile implements MembershipStore {
     private static final String RESTORED = "restored";
+    private static final String REPLACING = "replacing";
     private static final String FOUNDER = "founder.";
     private static final String NAME = "membership.properties";
     private static final int INCARNATION_BYTES = 16;
@@ -65,6 +66,9 @@ public final class MembershipFile implements MembershipStore {
         if (record.isRestored()) {
             properties.setProperty(RESTORED, record.restored());
         }
+        if (record.replacing()) {
+            properties.setProperty(REPLACING, "true");
+        }
         record.founders().forEach((id, incarnation) -> properties.setProperty(FOUNDER + id, incarnation));
         DurableProperties.write(file, properties, "The node's part in its cluster. Do not edit.");
         current = record;
@@ -84,7 +88,8 @@ public final class MembershipFile implements MembershipStore {
                     found.getProperty("incarnation", ""),
                     Phase.valueOf(phase.toUpperCase(Locale.ROOT)),
                     founders,
-                    found.getProperty(RESTORED, MembershipRecord.NOT_RESTORED));
+                    found.getProperty(RESTORED, MembershipRecord.NOT_RESTORED),
+                    found.containsKey(REPLACING));
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": phase: " + phase + " (expected: new, founder, joined or removed)", e);
         }

@@ -5,6 +5,7 @@ import io.serviceregistry.node.config.ClusterConfig;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.Electorate;
+import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.MembershipRefusedException;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
@@ -17,8 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Changes who leads and who votes, on the leader.
@@ -37,7 +40,7 @@ public record ClusterChanges(
         Views views)
         implements ClusterControl {
     private static final Duration TRANSFER_WITHIN = Duration.ofSeconds(3);
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
+    static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
 
     @Override
     public CompletableFuture<Void> transferLeadership(Optional<String> nodeId) {
@@ -55,27 +58,42 @@ public record ClusterChanges(
                     ? CompletableFuture.completedFuture(null)
                     : refused(member.id() + " is a member already, with other addresses: " + known.get());
         }
+        return join(member, false);
+    }
+
+    /** Invites a node that is not a member, and makes it a voter. */
+    CompletableFuture<Void> join(Member member, boolean replacement) {
         List<Member> present = electorate.members();
+        if (present.stream().anyMatch(each -> each.id().equals(member.id()))) {
+            return CompletableFuture.failedFuture(
+                    new IndeterminateOutcomeException("another request is adding " + member.id()));
+        }
         if (present.size() >= ClusterConfig.MAX_MEMBERS) {
             return refused("the cluster has " + present.size() + " members, and may not have more");
         }
         List<Member> voters = new ArrayList<>(present);
         voters.add(member);
-        Introductions guest = dialler.to(Map.of(member.id(), member.peer()));
-        return guest.introduce(member.id(), ANSWER_WITHIN)
-                .thenCombine(guest.supportedLevel(member.id(), ANSWER_WITHIN), Guest::new)
-                .handle((standing, failure) -> failure == null
-                        ? invite(guest, standing)
-                        : ClusterChanges.<Void>refused(
-                                "peer_address " + member.peer() + " of " + member.id() + ": " + because(failure)))
-                .thenCompose(invited -> invited)
-                .thenCompose(invited -> requireMajority(present, 1, voters.size()))
-                .thenCompose(able -> {
+        return introduce(member, "")
+                .thenCompose(guest -> {
+                    requireAddable(guest);
+                    // Before the invitation: a deposed leader may not know that this id is a voter again.
+                    return requireQuorum(present, voters, 1).thenCompose(able -> invite(member, guest, replacement));
+                })
+                .thenCompose(invited -> {
                     book.say(member.id(), member.addresses());
                     electorate.membersMoved();
-                    return electorate.changeVoters(present, voters);
-                })
-                .whenComplete((done, failure) -> guest.close());
+                    return electorate.changeVoters(present, voters).exceptionallyCompose(failure -> {
+                        // An earlier attempt may still be sending the state.
+                        boolean busy = replacement && cause(failure) instanceof MembershipRefusedException;
+                        return CompletableFuture.failedFuture(
+                                busy ? unfinished(member.id(), because(failure)) : failure);
+                    });
+                });
+    }
+
+    @Override
+    public CompletableFuture<Void> replace(String nodeId) {
+        return new Replacement(this, nodeId).run();
     }
 
     @Override
@@ -98,63 +116,103 @@ public record ClusterChanges(
                     .transferLeadership(Optional.empty(), TRANSFER_WITHIN)
                     .thenCompose(moved -> notLeader());
         }
-        return requireMajority(voters, 0, voters.size()).thenCompose(able -> electorate.changeVoters(present, voters));
+        return requireQuorum(present, voters, 0).thenCompose(able -> electorate.changeVoters(present, voters));
     }
 
-    private record Guest(Standing standing, int supportedLevel) {}
+    /** A node as it introduces itself. */
+    record Guest(Standing standing, int supportedLevel) {}
 
-    private CompletableFuture<Void> invite(Introductions guest, Guest introduced) {
-        Standing standing = introduced.standing();
+    /** Calls the node at a member's peer address. If it does not respond, the refusal ends with {@code advice}. */
+    CompletableFuture<Guest> introduce(Member member, String advice) {
+        Introductions node = dialler.to(Map.of(member.id(), member.peer()));
+        return node.introduce(member.id(), ANSWER_WITHIN)
+                .thenCombine(node.supportedLevel(member.id(), ANSWER_WITHIN), Guest::new)
+                .whenComplete((guest, failure) -> node.close())
+                .exceptionallyCompose(failure -> refused(
+                        "peer_address " + member.peer() + " of " + member.id() + ": " + because(failure) + advice));
+    }
+
+    /** Throws {@link MembershipRefusedException} if the node's version or data directory rules out adding it. */
+    void requireAddable(Guest guest) {
+        String nodeId = guest.standing().nodeId();
+        MembershipRecord record = guest.standing().record();
         int level = views.current().image().featureLevel();
-        if (introduced.supportedLevel() < level) {
-            return refused(standing.nodeId() + " understands feature levels up to " + introduced.supportedLevel()
+        if (guest.supportedLevel() < level) {
+            throw new MembershipRefusedException(nodeId + " understands feature levels up to " + guest.supportedLevel()
                     + ", and the cluster is at level " + level + ": it needs a newer version");
         }
-        if (standing.record().phase() == Phase.FOUNDER || standing.record().phase() == Phase.REMOVED) {
-            return refused(standing.nodeId() + " is no new node: it needs an empty data directory");
+        if (record.phase() == Phase.FOUNDER || record.phase() == Phase.REMOVED) {
+            throw new MembershipRefusedException(nodeId + " is no new node: it needs an empty data directory");
         }
-        return guest.invite(
-                        standing.nodeId(),
-                        standing.record().incarnation(),
+        if (record.isRestored()) {
+            throw new MembershipRefusedException(
+                    nodeId + " was restored from a backup; to be added to a cluster it needs an empty data directory");
+        }
+    }
+
+    private CompletableFuture<Void> invite(Member member, Guest guest, boolean replacement) {
+        Introductions node = dialler.to(Map.of(member.id(), member.peer()));
+        return node.invite(
+                        member.id(),
+                        guest.standing().record().incarnation(),
                         membership.standing().record().founders(),
+                        replacement,
                         ANSWER_WITHIN)
-                .handle((done, failure) -> failure == null
-                        ? CompletableFuture.<Void>completedFuture(null)
-                        : ClusterChanges.<Void>refused(
-                                standing.nodeId() + " does not take the invitation: " + because(failure)))
-                .thenCompose(invited -> invited);
+                .whenComplete((done, failure) -> node.close())
+                .exceptionallyCompose(
+                        failure -> refused(member.id() + " does not take the invitation: " + because(failure)));
     }
 
-    /** {@code more} of the voters have just answered. */
-    private CompletableFuture<Void> requireMajority(List<Member> asked, int more, int voters) {
-        List<CompletableFuture<Boolean>> answers = asked.stream()
+    /**
+     * Completes if a majority of the present voters and a majority of the next ones respond, as joint consensus needs both. A node at a
+     * later term does not count, so this also confirms that this node still leads.
+     *
+     * @param joining the number of next voters that are not present ones, and have just responded
+     */
+    CompletableFuture<Void> requireQuorum(List<Member> present, List<Member> next, int joining) {
+        long term = consensus.term();
+        Set<String> responding = ConcurrentHashMap.newKeySet();
+        responding.add(consensus.nodeId());
+        CompletableFuture<?>[] calls = present.stream()
                 .map(Member::id)
-                .map(id -> id.equals(consensus.nodeId())
-                        ? CompletableFuture.completedFuture(true)
-                        : peers.currentTerm(id, ANSWER_WITHIN).handle((term, failure) -> failure == null))
-                .toList();
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenCompose(all -> {
-                    long answering = more
-                            + answers.stream().filter(CompletableFuture::join).count();
-                    return 2 * answering > voters
-                            ? CompletableFuture.completedFuture(null)
-                            : refused("of the " + voters + " members that there would be only " + answering
-                                    + " answer: no majority");
-                });
+                .filter(id -> !id.equals(consensus.nodeId()))
+                .map(id -> peers.currentTerm(id, ANSWER_WITHIN)
+                        .handle((theirs, failure) -> failure == null && theirs <= term && responding.add(id)))
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(calls).thenCompose(all -> {
+            if (!consensus.isLeaderReady() || consensus.term() != term) {
+                return notLeader();
+            }
+            long ofNext = joining
+                    + next.stream().map(Member::id).filter(responding::contains).count();
+            if (2 * ofNext <= next.size()) {
+                return refused("of the " + next.size() + " members that there would be only " + ofNext
+                        + " answer: no majority");
+            }
+            return 2 * responding.size() > present.size()
+                    ? CompletableFuture.completedFuture(null)
+                    : refused("only " + responding.size() + " of " + present.size() + " members respond: no majority");
+        });
     }
 
-    private static String because(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return String.valueOf(cause.getMessage());
+    static IndeterminateOutcomeException unfinished(String nodeId, String reason) {
+        return new IndeterminateOutcomeException(
+                nodeId + " is not replaced yet (" + reason + "): repeat registryctl members replace " + nodeId);
     }
 
-    private static <T> CompletableFuture<T> refused(String why) {
+    static String because(Throwable failure) {
+        return String.valueOf(cause(failure).getMessage());
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    static <T> CompletableFuture<T> refused(String why) {
         return CompletableFuture.failedFuture(new MembershipRefusedException(why));
     }
 
-    private static <T> CompletableFuture<T> notLeader() {
+    static <T> CompletableFuture<T> notLeader() {
         return CompletableFuture.failedFuture(new NotProposedException(Reason.NOT_LEADER));
     }
 }

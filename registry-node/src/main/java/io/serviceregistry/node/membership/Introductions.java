@@ -26,9 +26,11 @@ public interface Introductions extends AutoCloseable {
     /**
      * Invites a node that is new.
      *
+     * @param replacement true if the node's directory replaces a lost one
      * @return completes when it has accepted, and remembers so
      */
-    CompletableFuture<Void> invite(String nodeId, String incarnation, Map<String, String> founders, Duration timeout);
+    CompletableFuture<Void> invite(
+            String nodeId, String incarnation, Map<String, String> founders, boolean replacement, Duration timeout);
 
     @Override
     void close();

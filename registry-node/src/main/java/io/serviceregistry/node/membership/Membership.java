@@ -40,9 +40,10 @@ public final class Membership {
     /**
      * Accepts an invitation; one that was accepted already is accepted again. Blocks on the disk.
      *
+     * @param replacement true if the invitation is part of replacing this node's lost disk
      * @throws InviteRefusedException when another directory is meant, or the node has had a part in a cluster by itself
      */
-    public synchronized void accept(String incarnation, Map<String, String> founders)
+    public synchronized void accept(String incarnation, Map<String, String> founders, boolean replacement)
             throws InviteRefusedException, IOException {
         MembershipRecord record = store.current();
         if (!record.incarnation().equals(incarnation)) {
@@ -55,7 +56,7 @@ public final class Membership {
                     throw new InviteRefusedException(nodeId
                             + " was restored from a backup; to be added to a cluster it needs an empty data directory");
                 }
-                store.write(record.joining(founders));
+                store.write(record.joining(founders).withReplacing(replacement || record.replacing()));
                 notifyAll();
             }
             case JOINED -> {
@@ -67,6 +68,25 @@ public final class Membership {
             case REMOVED ->
                 throw new InviteRefusedException(
                         nodeId + " was removed; to be added again it needs an empty data directory");
+        }
+    }
+
+    /** Returns true while this node's directory is replacing a lost one. */
+    public boolean isReplacing() {
+        return store.current().replacing();
+    }
+
+    /** Records that this node's directory replaces a lost one, if the node is still new. Blocks on the disk. */
+    synchronized void startReplacement() throws IOException {
+        if (phase() == Phase.NEW && !isReplacing()) {
+            store.write(store.current().withReplacing(true));
+        }
+    }
+
+    /** Records that this node votes again. Blocks on the disk. */
+    public synchronized void finishReplacement() throws IOException {
+        if (phase() != Phase.NEW && isReplacing()) {
+            store.write(store.current().withReplacing(false));
         }
     }
 

@@ -12,12 +12,19 @@ import java.util.TreeMap;
  * @param founders the nodes that founded the cluster, each with its incarnation then; empty while new, and never changed
  * @param restored the fingerprint of the state that the directory was restored to from a backup; {@link #NOT_RESTORED} when the
  *     node began, or will begin, with nothing. Never changes
+ * @param replacing true while this directory is replacing a lost one, until the node votes again. Not sent to other nodes
  */
-public record MembershipRecord(String incarnation, Phase phase, SortedMap<String, String> founders, String restored) {
+public record MembershipRecord(
+        String incarnation, Phase phase, SortedMap<String, String> founders, String restored, boolean replacing) {
     public static final String NOT_RESTORED = "";
 
     public MembershipRecord {
         founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
+    }
+
+    /** Creates the record of a directory that is not replacing a lost one. */
+    public MembershipRecord(String incarnation, Phase phase, SortedMap<String, String> founders, String restored) {
+        this(incarnation, phase, founders, restored, false);
     }
 
     /** Of a directory that began with nothing. */
@@ -47,7 +54,12 @@ public record MembershipRecord(String incarnation, Phase phase, SortedMap<String
 
     /** Invited to a cluster that others have founded. */
     public MembershipRecord joining(Map<String, String> founders) {
-        return new MembershipRecord(incarnation, Phase.JOINED, new TreeMap<>(founders), restored);
+        return new MembershipRecord(incarnation, Phase.JOINED, new TreeMap<>(founders), restored, replacing);
+    }
+
+    /** Returns a copy with the given {@code replacing} flag. */
+    public MembershipRecord withReplacing(boolean replacing) {
+        return new MembershipRecord(incarnation, phase, founders, restored, replacing);
     }
 
     /** Removed from the cluster. */

@@ -19,6 +19,9 @@ public record Removal(
 
     /** Asks, and remembers it if so. Blocks for a second at most, and on the disk. */
     public boolean tookPlace() {
+        if (membership.isReplacing()) {
+            return false; // the removal was the first step of the replacement
+        }
         Map<String, Address> others = new TreeMap<>();
         configured.members().forEach(member -> others.put(member.id(), member.peer()));
         cluster.members().forEach(member -> others.put(member.id(), member.peer()));

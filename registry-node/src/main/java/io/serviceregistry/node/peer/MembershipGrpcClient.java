@@ -88,11 +88,12 @@ public final class MembershipGrpcClient implements Introductions {
 
     @Override
     public CompletableFuture<Void> invite(
-            String nodeId, String incarnation, Map<String, String> founders, Duration timeout) {
+            String nodeId, String incarnation, Map<String, String> founders, boolean replacement, Duration timeout) {
         InviteRequest request = InviteRequest.newBuilder()
                 .setOrigin(origin)
                 .setIncarnation(incarnation)
                 .putAllFounders(founders)
+                .setReplacement(replacement)
                 .build();
         return link(nodeId)
                 .call(MembershipServiceGrpc.getInviteMethod(), request, timeout)

@@ -48,7 +48,7 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
 
     @Override
     public void introduce(IntroduceRequest request, StreamObserver<IntroduceResponse> observer) {
-        if (refused(request.getOrigin(), observer)) {
+        if (refused(clusterId, request.getOrigin(), observer)) {
             return;
         }
         observer.onNext(IntroduceResponse.newBuilder()
@@ -61,11 +61,11 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
 
     @Override
     public void invite(InviteRequest request, StreamObserver<InviteResponse> observer) {
-        if (refused(request.getOrigin(), observer)) {
+        if (refused(clusterId, request.getOrigin(), observer)) {
             return;
         }
         try {
-            membership.accept(request.getIncarnation(), request.getFoundersMap());
+            membership.accept(request.getIncarnation(), request.getFoundersMap(), request.getReplacement());
         } catch (InviteRefusedException e) {
             observer.onError(
                     Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException());
@@ -83,7 +83,7 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
     @Override
     public void exchangeAddresses(
             ExchangeAddressesRequest request, StreamObserver<ExchangeAddressesResponse> observer) {
-        if (refused(request.getOrigin(), observer)) {
+        if (refused(clusterId, request.getOrigin(), observer)) {
             return;
         }
         Collection<AddressEntry> known = addresses.apply(AddressMapper.fromSchema(request.getEntriesList()));
@@ -93,7 +93,8 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
         observer.onCompleted();
     }
 
-    private boolean refused(Origin origin, StreamObserver<?> observer) {
+    /** Rejects a call from another cluster, and returns true if it did. */
+    static boolean refused(String clusterId, Origin origin, StreamObserver<?> observer) {
         if (origin.getClusterId().equals(clusterId)) {
             return false;
         }

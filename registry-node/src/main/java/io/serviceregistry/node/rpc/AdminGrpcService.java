@@ -39,6 +39,8 @@ import io.serviceregistry.proto.v1.ReleaseHoldRequest;
 import io.serviceregistry.proto.v1.ReleaseHoldResponse;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
 import io.serviceregistry.proto.v1.RemoveMemberResponse;
+import io.serviceregistry.proto.v1.ReplaceMemberRequest;
+import io.serviceregistry.proto.v1.ReplaceMemberResponse;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.SetOverrideResponse;
 import io.serviceregistry.proto.v1.StatusRequest;
@@ -163,6 +165,17 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                 Kind.WRITE,
                 () -> administration.removeMember(Callers.current(), request.getNodeId()),
                 done -> RemoveMemberResponse.newBuilder()
+                        .setHeader(headers.of(administration.self()))
+                        .build());
+    }
+
+    @Override
+    public void replaceMember(ReplaceMemberRequest request, StreamObserver<ReplaceMemberResponse> observer) {
+        UnaryCall.answer(
+                observer,
+                Kind.WRITE,
+                () -> administration.replaceMember(Callers.current(), request.getNodeId()),
+                done -> ReplaceMemberResponse.newBuilder()
                         .setHeader(headers.of(administration.self()))
                         .build());
     }

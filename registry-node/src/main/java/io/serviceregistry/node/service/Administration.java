@@ -167,6 +167,18 @@ public final class Administration {
                 () -> control.remove(nodeId));
     }
 
+    /** Replaces a member's lost disk. The replacement continues after the caller's deadline. */
+    public CompletableFuture<Void> replaceMember(Caller caller, String nodeId) {
+        if (!ClusterConfig.isId(nodeId)) {
+            throw new InvalidFieldException("node_id", nodeId, ClusterConfig.ID_RULE);
+        }
+        return manage(
+                caller,
+                "replace member " + nodeId,
+                "the node was not replaced in time; repeat the request to resume",
+                () -> control.replace(nodeId));
+    }
+
     private CompletableFuture<Void> manage(
             Caller caller, String what, String otherwise, Supplier<CompletableFuture<Void>> change) {
         Pass pass = admission.admit(caller, Action.MANAGE, Need.of(Verb.OPERATE, Scope.EVERYTHING));

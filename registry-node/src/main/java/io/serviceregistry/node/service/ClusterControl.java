@@ -30,4 +30,11 @@ public interface ClusterControl {
      * @return completes once it does not vote any more, or exceptionally as above or with a {@link MemberNotFoundException}
      */
     CompletableFuture<Void> remove(String nodeId);
+
+    /**
+     * Removes a member that runs with an empty data directory and adds it again, or resumes an interrupted replacement.
+     *
+     * @return completes once it votes, or exceptionally like {@link #remove}
+     */
+    CompletableFuture<Void> replace(String nodeId);
 }

@@ -9,6 +9,7 @@ import io.serviceregistry.proto.v1.ListMembersRequest;
 import io.serviceregistry.proto.v1.Member;
 import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
+import io.serviceregistry.proto.v1.ReplaceMemberRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +49,7 @@ class MembersClusterTest {
     }
 
     @Test
-    void anEmptyDiskNeverVotesAndIsReplacedByRemovingAndAdding() throws Exception {
+    void anEmptyDiskNeverVotesAndIsReplacedInOneStep() throws Exception {
         register("n1");
         String wiped = nodes.others(leader()).get(0);
         String other = nodes.others(leader()).get(1);
@@ -56,13 +57,21 @@ class MembersClusterTest {
         nodes.startAside(wiped);
         NodesHttp http = new NodesHttp(nodes);
         soon(() -> assertThat(http.send("GET", wiped, "/readyz", "").body())
-                .contains("was founded with another data directory of " + wiped + ": it waits to be added"));
+                .contains("was founded with another data directory of " + wiped + ": it waits to be added")
+                .contains("run registryctl members replace " + wiped));
         register(other); // two are a majority
 
         soon(() -> assertRefused(
                 wiped + " is a member already", () -> nodes.admin(leader()).addMember(asElsewhere(wiped))));
-        remove(wiped);
-        soon(() -> nodes.admin(leader()).addMember(nodes.asMember(wiped)));
+        soon(() -> assertRefused(other + " has not lost its disk", () -> replace(other)));
+        soon(() -> {
+            try {
+                replace(wiped);
+            } catch (StatusRuntimeException e) {
+                // An earlier attempt may have completed after its deadline.
+                assertThat(e).hasMessageContaining(wiped + " has not lost its disk");
+            }
+        });
 
         soon(() -> assertThat(nodes.status(wiped).getReady()).isTrue());
         soon(() -> assertThat(voters(wiped)).containsExactly("n1", "n2", "n3"));
@@ -99,6 +108,11 @@ class MembersClusterTest {
 
     private io.serviceregistry.proto.v1.AddMemberRequest asElsewhere(String id) {
         return nodes.asMember(id).toBuilder().setPeerAddress("127.0.0.1:1").build();
+    }
+
+    private void replace(String id) {
+        nodes.admin(leader())
+                .replaceMember(ReplaceMemberRequest.newBuilder().setNodeId(id).build());
     }
 
     /** A leader hands over first, and then the next one is to be asked. */

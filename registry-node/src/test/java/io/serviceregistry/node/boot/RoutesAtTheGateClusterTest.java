@@ -81,6 +81,7 @@ class RoutesAtTheGateClusterTest {
             GET    /v1/cluster-events                 ANY_GRANT LOOK
             POST   /v1/members                        OPERATE   MANAGE   {'node_id': 'n1', 'grpc_address': 'h:1', 'peer_address': 'h:2', 'raft_address': 'h:3'}
             DELETE /v1/members/_                      OPERATE   MANAGE
+            POST   /v1/members/_/replace              OPERATE   MANAGE   {}
             POST   /v1/leadership:transfer            OPERATE   MANAGE   {'node_id': 'n1'}
             PUT    SERVICE/instances/_/override       OPERATE   OVERRULE {'status': 'DOWN'}
             PUT    SERVICE/override                   OPERATE   OVERRULE {'status': 'DOWN'}

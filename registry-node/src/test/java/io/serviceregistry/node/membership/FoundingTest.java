@@ -104,7 +104,7 @@ class FoundingTest {
                 throw new AssertionError(record);
             }
         };
-        assertThatThrownBy(() -> new Membership("n4", List.of("n4"), store).accept("d", FOUNDERS))
+        assertThatThrownBy(() -> new Membership("n4", List.of("n4"), store).accept("d", FOUNDERS, false))
                 .isInstanceOf(InviteRefusedException.class)
                 .hasMessage("n4 was restored from a backup; to be added to a cluster it needs an empty data directory");
     }

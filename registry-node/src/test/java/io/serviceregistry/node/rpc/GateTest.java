@@ -49,6 +49,7 @@ class GateTest {
             new Row("TransferLeadership", Right.OPERATE, Action.MANAGE),
             new Row("AddMember", Right.OPERATE, Action.MANAGE),
             new Row("RemoveMember", Right.OPERATE, Action.MANAGE),
+            new Row("ReplaceMember", Right.OPERATE, Action.MANAGE),
             new Row("SetOverride", Right.OPERATE, Action.OVERRULE),
             new Row("ClearOverride", Right.OPERATE, Action.OVERRULE),
             new Row("ReleaseHold", Right.OPERATE, Action.OVERRULE),
@@ -114,6 +115,7 @@ class GateTest {
         return door.log.submitted().size()
                 + door.control.added.size()
                 + door.control.removed.size()
+                + door.control.replaced.size()
                 + door.control.transfers.size();
     }
 

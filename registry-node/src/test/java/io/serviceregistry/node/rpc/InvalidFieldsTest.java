@@ -56,6 +56,7 @@ class InvalidFieldsTest {
             "TransferLeadershipRequest",
             "AddMemberRequest",
             "RemoveMemberRequest",
+            "ReplaceMemberRequest",
             "SetOverrideRequest",
             "ClearOverrideRequest",
             "ReleaseHoldRequest",
@@ -134,6 +135,7 @@ class InvalidFieldsTest {
         assertThat(door.control.transfers).isEmpty();
         assertThat(door.control.added).isEmpty();
         assertThat(door.control.removed).isEmpty();
+        assertThat(door.control.replaced).isEmpty();
     }
 
     @Test

@@ -12,6 +12,7 @@ public final class RecordedControl implements ClusterControl {
     public final List<Optional<String>> transfers = new ArrayList<>();
     public final List<Member> added = new ArrayList<>();
     public final List<String> removed = new ArrayList<>();
+    public final List<String> replaced = new ArrayList<>();
 
     @Override
     public CompletableFuture<Void> transferLeadership(Optional<String> nodeId) {
@@ -22,6 +23,12 @@ public final class RecordedControl implements ClusterControl {
     @Override
     public CompletableFuture<Void> add(Member member) {
         added.add(member);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> replace(String nodeId) {
+        replaced.add(nodeId);
         return CompletableFuture.completedFuture(null);
     }
 

@@ -72,6 +72,7 @@ final class WrongRequests {
                     "AddMemberRequest",
                     "node_id: 'n4' grpc_address: 'h:1' peer_address: 'h:2' raft_address: 'h:3' http_address: 'h:4'"),
             Map.entry("RemoveMemberRequest", "node_id: 'n2'"),
+            Map.entry("ReplaceMemberRequest", "node_id: 'n2'"),
             Map.entry(
                     "SetOverrideRequest",
                     "request_id { client_id: 'c' sequence: 1 } status: EFFECTIVE_STATUS_DOWN " + key()),
@@ -204,6 +205,8 @@ final class WrongRequests {
             AddMemberRequest | http_address | http_address: ':1' | http_address
             RemoveMemberRequest | node_id | !node_id | node_id
             RemoveMemberRequest | node_id | node_id: 'a b' | node_id
+            ReplaceMemberRequest | node_id | !node_id | node_id
+            ReplaceMemberRequest | node_id | node_id: 'a b' | node_id
             SetOverrideRequest | status | status: EFFECTIVE_STATUS_UP | status
             SetOverrideRequest | status | status: EFFECTIVE_STATUS_LAPSED | status
             SetOverrideRequest | status | !status | status

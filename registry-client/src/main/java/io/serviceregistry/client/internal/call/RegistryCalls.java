@@ -39,6 +39,8 @@ import io.serviceregistry.proto.v1.RemoveMemberRequest;
 import io.serviceregistry.proto.v1.RemoveMemberResponse;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
+import io.serviceregistry.proto.v1.ReplaceMemberRequest;
+import io.serviceregistry.proto.v1.ReplaceMemberResponse;
 import io.serviceregistry.proto.v1.ReportCheckRequest;
 import io.serviceregistry.proto.v1.ReportCheckResponse;
 import io.serviceregistry.proto.v1.RequestId;
@@ -202,6 +204,15 @@ public final class RegistryCalls implements RegistrationCalls {
                 request,
                 CallKind.SINGLE_WRITE,
                 RemoveMemberResponse::getHeader));
+    }
+
+    /** Replaces a member's disk. Not retried once it may have succeeded, as the retry would be rejected. */
+    public CompletableFuture<ReplaceMemberResponse> replaceMember(ReplaceMemberRequest request) {
+        return atLength(new Call<>(
+                AdminServiceGrpc.getReplaceMemberMethod(),
+                request,
+                CallKind.SINGLE_WRITE,
+                ReplaceMemberResponse::getHeader));
     }
 
     /** Hands leadership over; carries no id, so it is not repeated once it may have been done. */

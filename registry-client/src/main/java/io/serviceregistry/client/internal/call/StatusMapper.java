@@ -31,6 +31,7 @@ import io.serviceregistry.client.TokenExistsException;
 import io.serviceregistry.client.UnauthenticatedException;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -211,14 +212,14 @@ public final class StatusMapper {
 
     /**
      * Whether whoever answered is no node of the registry, such as a node's port for HTTP or for its peers: every node has had every
-     * method from the first release on, except those of rights and ReportCheck.
+     * method from the first release on, except those of rights, ReportCheck and ReplaceMember.
      */
     public static boolean isStranger(AttemptFailure failure) {
         if (errorInfo(failure).isPresent()) {
             return false;
         }
         return switch (failure.status().getCode()) {
-            case UNIMPLEMENTED -> !knowsNoRights(failure) && !knowsNoReports(failure);
+            case UNIMPLEMENTED -> !knowsNoRights(failure) && !knowsNoReports(failure) && !lacksReplaceMember(failure);
             case UNAVAILABLE -> false; // says a proxy whose node is away
             default -> saysHttpStatus(failure) || speaksNoHttp2(failure);
         };
@@ -230,6 +231,10 @@ public final class StatusMapper {
 
     private static boolean knowsNoReports(AttemptFailure failure) {
         return lacks(failure, RegistrationServiceGrpc.getReportCheckMethod().getFullMethodName());
+    }
+
+    private static boolean lacksReplaceMember(AttemptFailure failure) {
+        return lacks(failure, AdminServiceGrpc.getReplaceMemberMethod().getFullMethodName());
     }
 
     /** gRPC names the method that a server lacks. */
@@ -260,6 +265,9 @@ public final class StatusMapper {
         }
         if (knowsNoReports(failure)) {
             return "the node runs an older version, which takes checks by updates alone";
+        }
+        if (lacksReplaceMember(failure)) {
+            return "the node runs an older version, which cannot replace a member: remove the member, then add it";
         }
         return isStranger(failure)
                 ? "no node of the registry answers there, but somebody else ("

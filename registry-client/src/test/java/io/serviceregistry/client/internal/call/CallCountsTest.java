@@ -78,6 +78,7 @@ class CallCountsTest {
                         "ReleaseHold",
                         "RemoveMember",
                         "Renew",
+                        "ReplaceMember",
                         "ReportCheck",
                         "SetOverride",
                         "Status",

@@ -1,0 +1,64 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.membership.Membership;
+import io.serviceregistry.node.membership.ReplacementRequester;
+import io.serviceregistry.node.peer.ReplacementGrpcClient;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.time.SystemClock;
+import io.serviceregistry.node.tls.Tls;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the replacement of this node's disk from the invitation until the node votes, also after a restart. With {@code
+ * membership.auto-replace} it keeps requesting the addition, which a leader change or a crash may have aborted.
+ *
+ * @param ready true if the node has caught up since it started; before that, its voters may be those from before the removal
+ */
+record PendingReplacement(
+        NodeConfig config, Membership membership, ConsensusView consensus, BooleanSupplier ready, NodeThreads threads) {
+    private static final Logger LOG = LoggerFactory.getLogger(PendingReplacement.class);
+    private static final long POLL_MILLIS = 250;
+
+    /** Starts polling. The polling ends with the replacement, or when the node's threads stop. */
+    void start(Tls tls) {
+        Clock clock = new SystemClock();
+        poll(new ReplacementRequester(
+                config.cluster(),
+                membership,
+                new ReplacementGrpcClient(config.cluster().id(), tls, clock),
+                clock,
+                threads.snapshot()));
+    }
+
+    private void poll(ReplacementRequester requester) {
+        if (ready.getAsBoolean() && isVoter()) {
+            threads.snapshot().execute(this::finish);
+        } else if (membership.isReplacing()) {
+            if (config.membership().autoReplace()) {
+                requester.poll();
+            }
+            var unused = threads.timer().schedule(() -> poll(requester), POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private boolean isVoter() {
+        return consensus
+                .committedVoters()
+                .filter(voters -> voters.contains(consensus.nodeId()))
+                .isPresent();
+    }
+
+    private void finish() {
+        try {
+            membership.finishReplacement();
+        } catch (IOException e) {
+            LOG.warn("Failed to record the end of this node's replacement: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.serviceregistry.node.membership;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Names the command that an operator must run for a node that waits with an empty data directory. Pure. */
+public final class LostDiskAdvice {
+    private static final String SALVAGE = "do not delete the remaining data directories; run registry-node --config"
+            + " NODE.yaml --salvage FILE on a stopped survivor, as in docs/runbooks.md#a-majority-is-lost";
+
+    private LostDiskAdvice() {}
+
+    /**
+     * Returns the advice, or an empty string if the node only has to wait.
+     *
+     * @param self the node, which is new
+     * @param others the other nodes that responded
+     */
+    public static String of(Standing self, Collection<Standing> others) {
+        if (self.record().isRestored()) {
+            return "";
+        }
+        List<String> empty = Stream.concat(Stream.of(self), others.stream())
+                .filter(node ->
+                        node.record().phase() == Phase.NEW && !node.record().isRestored())
+                .map(Standing::nodeId)
+                .sorted()
+                .toList();
+        List<Standing> members = others.stream()
+                .filter(node -> node.record().phase() != Phase.NEW)
+                .toList();
+        boolean noMajority = 2 * empty.size() >= self.configured().size();
+        String lost = String.join(", ", empty);
+        if (members.isEmpty()) {
+            return noMajority && empty.size() < self.configured().size()
+                    ? "if this is not the first start and the disks of " + lost + " are lost, " + SALVAGE
+                    : "";
+        }
+        String replace = "registryctl members replace " + self.nodeId();
+        boolean wasFounder =
+                members.stream().anyMatch(member -> member.record().founders().containsKey(self.nodeId()));
+        if (!wasFounder) {
+            return "run registryctl members add for a new node, or " + replace + " for a member that has lost its disk"
+                    + (noMajority ? "; if a majority of the disks is lost, " + SALVAGE : "");
+        }
+        return noMajority
+                ? "without the disks of " + lost + ", cluster.members has no majority: " + SALVAGE
+                : "run " + replace;
+    }
+}

@@ -1,0 +1,142 @@
+package io.serviceregistry.node.membership;
+
+import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.membership.ClusterChanges.Guest;
+import io.serviceregistry.node.replication.IndeterminateOutcomeException;
+import io.serviceregistry.node.replication.MembershipRefusedException;
+import io.serviceregistry.node.service.MemberNotFoundException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the lost disk of one member, on the leader: removes the member, then adds it again with the same addresses.
+ *
+ * <p>The empty node is invited only after the removal is committed. Until then it runs no Raft, so a majority commits the removal
+ * without it, and that majority then has every write that the lost disk acknowledged.
+ *
+ * <p>The leader stores no progress. Each attempt derives the next step from the voters and from the node's data directory, so any later
+ * leader can resume an interrupted replacement. Thread-safe, never blocks.
+ */
+record Replacement(ClusterChanges changes, String nodeId) {
+    private static final Logger LOG = LoggerFactory.getLogger(Replacement.class);
+
+    /** The progress of a replacement. */
+    enum Stage {
+        /** The node is a voter, and its data directory is empty. */
+        LOST,
+        /** The node is not a voter. */
+        REMOVED,
+        /** The node is a voter, and has its data. */
+        INTACT
+    }
+
+    /** The result of {@link #inspect}. */
+    record Inspection(Member member, String incarnation, Stage stage, List<Member> voters) {}
+
+    /** Performs the remaining steps. Fails as {@link ClusterChanges#replace} specifies. */
+    CompletableFuture<Void> run() {
+        return inspect().thenCompose(this::resume);
+    }
+
+    /** Determines the stage and checks the preconditions, without changing anything. */
+    CompletableFuture<Inspection> inspect() {
+        if (!changes.consensus().isLeaderReady()) {
+            return ClusterChanges.notLeader();
+        }
+        Optional<Member> known = changes.cluster()
+                .find(nodeId)
+                .or(() -> changes.book().find(nodeId).map(addresses -> new Member(nodeId, addresses)));
+        if (known.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    new MemberNotFoundException("node_id " + nodeId + ": no such member"));
+        }
+        // Read before the node is asked: the removal is a compare-and-set on this list.
+        List<Member> voters = changes.electorate().members();
+        return changes.introduce(known.get(), "; start " + nodeId + " there with an empty data directory")
+                .thenCompose(guest -> inspect(known.get(), guest, voters));
+    }
+
+    private CompletableFuture<Inspection> inspect(Member member, Guest guest, List<Member> voters) {
+        if (changes.consensus().committedVoters().isEmpty()) {
+            throw ClusterChanges.unfinished(nodeId, "a membership change is in progress");
+        }
+        MembershipRecord record = guest.standing().record();
+        Function<Stage, CompletableFuture<Inspection>> at =
+                stage -> CompletableFuture.completedFuture(new Inspection(member, record.incarnation(), stage, voters));
+        boolean isVoter = voters.stream().anyMatch(voter -> voter.id().equals(nodeId));
+        if (isVoter && (record.phase() == Phase.FOUNDER || record.phase() == Phase.JOINED || isFounder(record))) {
+            return at.apply(Stage.INTACT);
+        }
+        changes.requireAddable(guest);
+        if (!isVoter) {
+            return at.apply(Stage.REMOVED);
+        }
+        return requireNoSecondProcess()
+                .thenCompose(none -> changes.requireQuorum(voters, without(voters), 0))
+                .thenCompose(confirmed -> at.apply(Stage.LOST));
+    }
+
+    /** A founder that is slow at its first start has an empty directory too, but has lost nothing. */
+    private boolean isFounder(MembershipRecord record) {
+        return record.phase() == Phase.NEW
+                && record.incarnation()
+                        .equals(changes.membership()
+                                .standing()
+                                .record()
+                                .founders()
+                                .get(nodeId));
+    }
+
+    /**
+     * A host name may resolve to an empty node while the member still runs at its former address. The established connection then still
+     * reaches the member. An empty node has no term, so it never responds to this call.
+     */
+    private CompletableFuture<Void> requireNoSecondProcess() {
+        return changes.peers().currentTerm(nodeId, ClusterChanges.ANSWER_WITHIN).handle((term, failure) -> {
+            if (failure == null) {
+                throw new MembershipRefusedException(
+                        "two processes run as " + nodeId + ", and one of them has its data: stop the empty one");
+            }
+            return null;
+        });
+    }
+
+    /** Performs the steps that remain after an inspection. */
+    CompletableFuture<Void> resume(Inspection found) {
+        return switch (found.stage()) {
+            case INTACT ->
+                ClusterChanges.refused(nodeId + " has not lost its disk: only a member that runs with an empty data"
+                        + " directory can be replaced");
+            case REMOVED -> add(found.member());
+            case LOST ->
+                remove(found).thenCompose(removed -> add(found.member()).exceptionally(this::afterRemoval));
+        };
+    }
+
+    private CompletableFuture<Void> remove(Inspection found) {
+        LOG.warn("Replacing member {}, whose data directory is empty", nodeId);
+        changes.book().say(nodeId, found.member().addresses()); // a later attempt finds the addresses there
+        return changes.electorate().changeVoters(found.voters(), without(found.voters()));
+    }
+
+    private CompletableFuture<Void> add(Member member) {
+        return changes.join(member, true).thenRun(() -> LOG.info("Replaced member {}: it votes again", nodeId));
+    }
+
+    /** Once the member is removed, a failure must not claim that nothing has changed. */
+    private Void afterRemoval(Throwable failure) {
+        if (failure.getCause() instanceof IndeterminateOutcomeException) {
+            throw new CompletionException(failure.getCause());
+        }
+        throw ClusterChanges.unfinished(nodeId, "it was removed, but not added: " + ClusterChanges.because(failure));
+    }
+
+    private List<Member> without(List<Member> voters) {
+        return voters.stream().filter(voter -> !voter.id().equals(nodeId)).toList();
+    }
+}

@@ -1,0 +1,59 @@
+package io.serviceregistry.node.membership;
+
+import io.serviceregistry.node.config.MembershipConfig;
+import io.serviceregistry.node.membership.Replacement.Inspection;
+import io.serviceregistry.node.membership.Replacement.Stage;
+import io.serviceregistry.node.membership.ReplacementCalls.Done;
+import io.serviceregistry.node.membership.ReplacementCalls.Eligible;
+import io.serviceregistry.node.membership.ReplacementCalls.Pending;
+import io.serviceregistry.node.membership.ReplacementCalls.Redirect;
+import io.serviceregistry.node.membership.ReplacementCalls.Request;
+import io.serviceregistry.node.membership.ReplacementCalls.Response;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Handles the requests of a {@link ReplacementRequester}. Thread-safe, never blocks.
+ *
+ * @param enabled this node's {@code membership.auto-replace}: without it, only operators change the members
+ */
+public record ReplacementHandler(ClusterChanges changes, boolean enabled) {
+    /** Returns the response, which never completes exceptionally. */
+    public CompletableFuture<Response> handle(Request request) {
+        if (!changes.consensus().isLeaderReady()) {
+            return CompletableFuture.completedFuture(changes.consensus()
+                    .leaderId()
+                    .flatMap(changes.cluster()::find)
+                    .<Response>map(leader -> new Redirect(leader.id(), leader.peer()))
+                    .orElse(new Pending("")));
+        }
+        if (!enabled) {
+            return pending(MembershipConfig.AUTO_REPLACE + " is false on the leader");
+        }
+        Replacement replacement = new Replacement(changes, request.nodeId());
+        return replacement
+                .inspect()
+                .thenCompose(found -> resume(replacement, found, request))
+                .exceptionally(failure -> new Pending(ClusterChanges.because(failure)));
+    }
+
+    private static CompletableFuture<Response> resume(Replacement replacement, Inspection found, Request request) {
+        if (!found.incarnation().equals(request.incarnation())) {
+            return pending("another process runs as " + request.nodeId() + " at "
+                    + found.member().peer());
+        }
+        if (found.stage() == Stage.INTACT) {
+            return CompletableFuture.completedFuture(new Done());
+        }
+        if (request.confirmed()) {
+            return replacement.resume(found).thenApply(done -> new Done());
+        }
+        // A node that an operator has removed must not return by itself.
+        return found.stage() == Stage.LOST
+                ? CompletableFuture.completedFuture(new Eligible())
+                : pending(request.nodeId() + " is not a member");
+    }
+
+    private static CompletableFuture<Response> pending(String reason) {
+        return CompletableFuture.completedFuture(new Pending(reason));
+    }
+}

@@ -1,0 +1,43 @@
+package io.serviceregistry.node.peer;
+
+import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.membership.ReplacementCalls;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.tls.Tls;
+import io.serviceregistry.proto.peer.v1.Origin;
+import io.serviceregistry.proto.peer.v1.ReplaceRequest;
+import io.serviceregistry.proto.peer.v1.ReplaceResponse;
+import io.serviceregistry.proto.peer.v1.ReplacementServiceGrpc;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Requests this node's replacement over gRPC. Calls are rare, so each has its own connection. Thread-safe, never blocks. */
+public record ReplacementGrpcClient(String clusterId, Tls tls, Clock clock) implements ReplacementCalls {
+    /** The leader continues a replacement that takes longer. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    @Override
+    public CompletableFuture<Response> request(String nodeId, Address address, Request request) {
+        ReplaceRequest message = ReplaceRequest.newBuilder()
+                .setOrigin(Origin.newBuilder().setClusterId(clusterId).setNodeId(request.nodeId()))
+                .setIncarnation(request.incarnation())
+                .setConfirmed(request.confirmed())
+                .build();
+        PeerLink link = new PeerLink(nodeId, address, tls, clock);
+        return link.call(ReplacementServiceGrpc.getReplaceMethod(), message, TIMEOUT)
+                .whenComplete((response, failure) -> link.close())
+                .thenApply(ReplacementGrpcClient::fromSchema);
+    }
+
+    private static Response fromSchema(ReplaceResponse response) {
+        return switch (response.getResultCase()) {
+            case REDIRECT ->
+                new Redirect(
+                        response.getRedirect().getLeaderId(),
+                        Address.parse("peer_address", response.getRedirect().getPeerAddress()));
+            case ELIGIBLE -> new Eligible();
+            case DONE -> new Done();
+            case PENDING, RESULT_NOT_SET -> new Pending(response.getPending());
+        };
+    }
+}
