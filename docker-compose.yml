@@ -39,7 +39,7 @@ x-node: &node
   restart: unless-stopped
   # Longer than the three steps of stopping may take together (stop.drain, .leadership, .close), and a second for each.
   stop_grace_period: 25s
-  # Half of it is the Java heap. No limit of CPU: a node that is held back for an election's time loses the leadership.
+  # The Java heap may grow to half of it. No limit of CPU: a node that is held back for an election's time loses the leadership.
   mem_limit: 1g
   pids_limit: 1024
   # A file for each connection; half of them may be watches (watch.max-watches).

@@ -36,31 +36,33 @@ ENV EXAMPLE_NO_BUILD=1
 USER 10001:10001
 ENTRYPOINT ["/opt/registry/registry-client/examples/bin/example"]
 
-FROM runtime AS agent
+FROM runtime AS registryctl
+COPY registry-node/bin/ registry-node/bin/
 COPY registry-cli/bin/registryctl registry-cli/bin/registryctl
 COPY --from=build /src/registry-cli/target/dist/ registry-cli/target/dist/
-# The first call archives the classes, which a container may not write.
+# A container may not be able to write a class archive, so the image has it.
 RUN ln -s /opt/registry/registry-cli/bin/registryctl /usr/local/bin/registryctl \
-    && mkdir -p /etc/registry/agent && registryctl agent --config /etc/registry/agent --validate
+    && [ -n "$(registry-node/bin/class-archive registryctl)" ] && rm -rf /tmp/hsperfdata_*
+
+FROM registryctl AS agent
+RUN mkdir -p /etc/registry/agent
 USER 10001:10001
 ENTRYPOINT ["registryctl", "agent"]
 CMD ["--config", "/etc/registry/agent"]
 
-FROM runtime AS node
+FROM registryctl AS node
 COPY cluster-config/docker/bin/ bin/
 COPY cluster-config/docker/single.yaml /etc/registry/node.yaml
-COPY registry-cli/bin/registryctl registry-cli/bin/registryctl
 COPY --from=build /src/registry-node/target/dist/ registry-node/target/dist/
-COPY --from=build /src/registry-cli/target/dist/ registry-cli/target/dist/
-RUN ln -s /opt/registry/registry-cli/bin/registryctl /usr/local/bin/registryctl \
-    && mkdir -p -m 700 /var/lib/registry && chown 10001:10001 /var/lib/registry \
-    && bin/prepare
+# The archive comes from a real run of three nodes, which also shows that the image works.
+RUN mkdir -p -m 700 /var/lib/registry && chown 10001:10001 /var/lib/registry \
+    && [ -n "$(registry-node/bin/class-archive node)" ] && rm -rf /tmp/hsperfdata_*
 # By its number: Kubernetes cannot tell whether a name is root.
 USER 10001:10001
 # Nothing else is written but /tmp: the root file system may be read-only.
 VOLUME /var/lib/registry
 EXPOSE 7401 7501 7601 7701
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 CMD ["/opt/registry/bin/ready"]
-# Java is process 1: it gets SIGTERM, and its exit code is the container's.
-ENTRYPOINT ["java", "@/opt/registry/node.args", "io.serviceregistry.node.boot.Main", "--config"]
+# The launcher becomes Java, as process 1: it gets SIGTERM, and its exit code is the container's.
+ENTRYPOINT ["/opt/registry/registry-node/bin/registry-node", "--config"]
 CMD ["/etc/registry/node.yaml"]

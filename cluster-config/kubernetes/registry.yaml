@@ -163,7 +163,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
-          # Half of the memory is the Java heap. No limit of CPU: a node that is held back loses the leadership.
+          # The Java heap may grow to half of the memory. No limit of CPU: a node that is held back loses the leadership.
           resources:
             requests: { cpu: "1", memory: 1Gi }
             limits: { memory: 1Gi }

@@ -24,6 +24,11 @@ public final class Main {
 
     /** Runs one command and exits as it ended. */
     public static void main(String[] args) {
+        System.exit(run(args));
+    }
+
+    /** Runs one command and returns its exit code. */
+    static int run(String... args) {
         GRPC.setLevel(Level.OFF);
         Map<String, String> environment = environment();
         Surroundings surroundings = new Surroundings(
@@ -36,7 +41,7 @@ public final class Main {
                         Boolean.getBoolean("registryctl.error-tty"),
                         environment),
                 new SystemClock());
-        System.exit(RegistryCtl.commandLine(surroundings).execute(args));
+        return RegistryCtl.commandLine(surroundings).execute(args);
     }
 
     /** As the user has it: the script gives Java another locale where the user's has no UTF-8. */

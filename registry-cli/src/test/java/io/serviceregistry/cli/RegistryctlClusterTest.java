@@ -79,10 +79,6 @@ class RegistryctlClusterTest {
         String leader = up.json().get("leader").asText();
         assertThat(up.json().get("members")).hasSize(3);
 
-        // The first call has made what spares later ones a third of their start.
-        assertThat(Path.of("target", "dist", "classes-" + Runtime.version().feature() + ".jsa"))
-                .isNotEmptyFile();
-
         // Up again changes nothing.
         assertThat(ctl.run("cluster", "up").exitCode()).isZero();
 

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The JVM command line of a registry node.
@@ -19,6 +21,7 @@ public record NodeJava(Path javaHome, String classPath, String mainClass, List<S
     private static final String MAIN = "io.serviceregistry.node.boot.Main";
     private static final List<String> LOCAL_FLAGS =
             List.of("-Xms256m", "-Xmx512m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError");
+    private static final int FIRST_RELEASE_WITH_AOT_CACHE = 25; // as in bin/jvm.sh
     private static final boolean FEW_PROCESSORS = Runtime.getRuntime().availableProcessors() <= 4;
 
     public NodeJava {
@@ -97,13 +100,13 @@ public record NodeJava(Path javaHome, String classPath, String mainClass, List<S
                         // Java 24 and later warn at every start unless Netty may use both. Java 17 accepts the flags.
                         "--enable-native-access=ALL-UNNAMED",
                         "-Dsun.misc.unsafe.memory.access=allow"))
-                .running(classPath, mainClass, arguments);
+                .running(sortedClassPath(), mainClass, arguments);
     }
 
     /** Returns the command that runs any program on this JDK with these flags. */
     public List<String> running(String jars, String program, String... arguments) {
         List<String> command = new ArrayList<>(List.of(executable()));
-        if (FEW_PROCESSORS) { // as in bin/registry-node, which explains the limits
+        if (FEW_PROCESSORS) { // as in bin/jvm.sh, which explains the limits
             command.addAll(List.of("-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6"));
         }
         command.addAll(flags);
@@ -112,12 +115,33 @@ public record NodeJava(Path javaHome, String classPath, String mainClass, List<S
         return command;
     }
 
+    /** Expands wildcards in the order of the launcher, which is the only order that the class archive fits. */
+    private String sortedClassPath() {
+        return Stream.of(classPath.split(File.pathSeparator))
+                .flatMap(entry -> {
+                    File[] jars = entry.endsWith("/*")
+                            ? new File(entry).getParentFile().listFiles()
+                            : null;
+                    return jars == null
+                            ? Stream.of(entry)
+                            : Stream.of(jars).map(File::getPath).sorted();
+                })
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
     private String executable() {
         return javaHome.resolve("bin/java").toString();
     }
 
     private static List<String> archiveFlags(String archive) {
-        return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off");
+        if (Runtime.version().feature() >= FIRST_RELEASE_WITH_AOT_CACHE) {
+            return List.of("-XX:AOTCache=" + archive, "-Xlog:cds*=off,aot*=off");
+        }
+        return List.of(
+                "-XX:SharedArchiveFile=" + archive,
+                "-Xlog:cds*=off",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:ArchiveRelocationMode=0");
     }
 
     /** Tests run in the directory of their module, which may be nested in another module. */

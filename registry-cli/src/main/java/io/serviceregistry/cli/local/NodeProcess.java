@@ -177,7 +177,12 @@ public final class NodeProcess {
                 try {
                     Files.createLink(copy, jar);
                 } catch (IOException | UnsupportedOperationException e) {
-                    Files.copy(jar, copy); // another file system
+                    if (Files.isWritable(distribution)) {
+                        Files.copy(jar, copy); // another file system
+                    } else {
+                        // An installed package: no build replaces its jars, and its class archive does not fit copies.
+                        Files.createSymbolicLink(copy, jar.toAbsolutePath());
+                    }
                 }
             }
         }

@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -172,20 +171,21 @@ class LocalClusterTest {
     }
 
     private List<NodeProcess> start(LocalCluster cluster) {
-        return cluster.start(
-                cluster.plan().nodes(), new NodeJvm(temporary.resolve("waiting")), distribution, NOT_SUPERVISED);
+        return cluster.start(cluster.plan().nodes(), jvm("waiting"), distribution, NOT_SUPERVISED);
     }
 
     private List<NodeProcess> start(LocalCluster cluster, NodeJvm jvm) {
         return cluster.start(List.of(node(cluster, 1)), jvm, distribution, NOT_SUPERVISED);
     }
 
-    /** A Java that runs a script, whatever its arguments; they stay visible on its command line. */
+    /** A launcher that runs a script, whatever its arguments; they stay visible on its command line. */
     private NodeJvm java(String name, String script) throws IOException {
-        Path bin = Files.createDirectories(temporary.resolve(name).resolve("bin"));
-        Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\n" + script + "\n");
-        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return new NodeJvm(temporary.resolve(name));
+        Files.writeString(temporary.resolve(name), script + "\n");
+        return jvm(name);
+    }
+
+    private NodeJvm jvm(String name) {
+        return new NodeJvm(temporary, temporary.resolve(name));
     }
 
     private static LocalNode node(LocalCluster cluster, int number) {

@@ -8,7 +8,6 @@ import io.serviceregistry.cli.time.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -150,12 +149,9 @@ class SupervisedNodeTest {
         return java("echo begun; for last; do :; done; exec tail -f \"$last\"");
     }
 
-    /** A Java that runs a script, whatever its arguments; they stay visible on its command line. */
+    /** A launcher that runs a script, whatever its arguments; they stay visible on its command line. */
     private NodeJvm java(String script) throws IOException {
-        Path bin = Files.createDirectories(root.resolve("jdk").resolve("bin"));
-        Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\n" + script + "\n");
-        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return new NodeJvm(root.resolve("jdk"));
+        return new NodeJvm(root, Files.writeString(root.resolve("launcher"), script + "\n"));
     }
 
     private void await(BooleanSupplier condition) {

@@ -7,11 +7,10 @@ import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.HaltingFaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -21,58 +20,66 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Loads the classes that a node needs until it serves, for {@code bin/class-archive}: a leader and a follower found a cluster on
- * free ports of the loopback address, and answer by HTTP. Their data stays in the working directory.
+ * Loads the classes that a node needs for its start and its first calls, for {@code bin/class-archive}. Three nodes form a cluster on
+ * free loopback ports and serve {@link RehearsalCalls}; one of them then restarts from its snapshot. Their data stays in the working
+ * directory. TLS and the optional APIs are left out, because the whole archive is resident in every node.
  */
 final class Rehearsal {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Duration READY_POLL = Duration.ofMillis(20);
-    private static final int PORTS = 8;
+    private static final int PORTS = 12;
     private static final String CLUSTER = """
         cluster:
           id: rehearsal
           members:
             - {id: n1, grpc: "127.0.0.1:%d", http: "127.0.0.1:%d", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}
             - {id: n2, grpc: "127.0.0.1:%d", http: "127.0.0.1:%d", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}
+            - {id: n3, grpc: "127.0.0.1:%d", http: "127.0.0.1:%d", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}
+        # A comment, as in every real file.
         """;
 
     private Rehearsal() {}
 
-    /** Ends with 0 once both nodes have answered. */
+    /** Exits with 0 once all nodes have served their calls. */
     public static void main(String[] args) throws Exception {
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
             System.err.println(failure);
             System.exit(ExitCode.START_FAILED.number()); // the threads of the nodes would keep the process alive
         });
         String cluster = CLUSTER.formatted(FreePorts.find(PORTS).toArray());
-        NodeConfig first = NodeConfigLoader.parse(cluster + "node: {id: n1, data-dir: n1}", Map.of());
-        NodeConfig second = NodeConfigLoader.parse(cluster + "node: {id: n2, data-dir: n2}", Map.of());
+        List<NodeConfig> configs = new ArrayList<>();
+        for (String id : List.of("n1", "n2", "n3")) {
+            Path file =
+                    Files.writeString(Path.of(id + ".yaml"), cluster + "node: {id: " + id + ", data-dir: " + id + "}");
+            configs.add(NodeConfigLoader.load(file, Map.of()));
+        }
+        NodeConfig first = configs.get(0);
         LogSetup.apply(first.log());
         FaultHandler faults = new HaltingFaultHandler(kind -> ExitCode.of(kind).number());
-        List<Callable<Node>> parts = List.of(() -> play(first, faults), () -> play(second, faults));
-        for (Future<Node> part :
-                Executors.newCachedThreadPool().invokeAll(parts, LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-            part.get();
-        }
+        List<Node> nodes = runAll(configs, faults);
+        nodes.get(0).stop();
+        runAll(List.of(first), faults);
         System.exit(ExitCode.OK.number());
     }
 
-    private static Node play(NodeConfig config, FaultHandler faults) throws StartException, IOException {
+    private static List<Node> runAll(List<NodeConfig> configs, FaultHandler faults) throws Exception {
+        List<Callable<Node>> tasks = configs.stream()
+                .<Callable<Node>>map(config -> () -> run(config, faults))
+                .toList();
+        List<Node> nodes = new ArrayList<>();
+        for (Future<Node> task :
+                Executors.newCachedThreadPool().invokeAll(tasks, LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            nodes.add(task.get());
+        }
+        return nodes;
+    }
+
+    private static Node run(NodeConfig config, FaultHandler faults) throws StartException, IOException {
         Node node = Node.start(config, faults);
         while (!node.isReady()) {
             LockSupport.parkNanos(READY_POLL.toNanos());
         }
-        HttpURLConnection register = request(config, "/register");
-        register.setDoOutput(true);
-        register.getOutputStream().write("{\"service\":\"a\",\"address\":\"a:1\"}".getBytes(StandardCharsets.UTF_8));
-        // Any answer will do: an election may come between.
-        register.getResponseCode();
-        request(config, "/v1/namespaces/default/services/a/instances").getResponseCode();
+        RehearsalCalls.sendTo(config);
         return node;
-    }
-
-    private static HttpURLConnection request(NodeConfig config, String path) throws IOException {
-        URI uri = URI.create("http://" + config.self().http().orElseThrow() + path);
-        return (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
     }
 }

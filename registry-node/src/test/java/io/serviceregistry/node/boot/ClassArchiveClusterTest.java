@@ -18,7 +18,7 @@ class ClassArchiveClusterTest {
 
         assertThat(nodes.output())
                 .content()
-                .as("see target/class-archive.log")
+                .as("see target/dist/node-*.jsa.log")
                 .contains(Version.class.getName() + " source: shared objects file");
     }
 }

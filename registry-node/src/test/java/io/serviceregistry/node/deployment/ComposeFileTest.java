@@ -7,7 +7,6 @@ import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -101,9 +100,7 @@ class ComposeFileTest {
 
     @Test
     void scriptsOfTheImageCanBeRun() {
-        assertThat(List.of("ready", "prepare"))
-                .allSatisfy(script -> assertThat(Deployment.file("cluster-config/docker/bin/" + script))
-                        .matches(Files::isExecutable));
+        assertThat(Deployment.file("cluster-config/docker/bin/ready")).isExecutable();
     }
 
     @ParameterizedTest

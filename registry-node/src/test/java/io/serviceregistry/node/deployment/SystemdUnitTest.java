@@ -69,10 +69,10 @@ class SystemdUnitTest {
     void javaStartsWithTheOptionsOfTheExample() throws Exception {
         String options = Deployment.text("cluster-config/systemd/node.env")
                 .lines()
-                .filter(line -> line.startsWith("JDK_JAVA_OPTIONS="))
+                .filter(line -> line.startsWith("# JDK_JAVA_OPTIONS="))
                 .findFirst()
                 .orElseThrow()
-                .replaceAll("JDK_JAVA_OPTIONS=|\"", "");
+                .replaceAll("# JDK_JAVA_OPTIONS=|\"", "");
         ProcessBuilder java = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-version");
         java.environment().put("JDK_JAVA_OPTIONS", options);
         Process process = java.redirectErrorStream(true).start();

@@ -1,0 +1,209 @@
+# shellcheck shell=bash
+# The JVM defaults of the node and of registryctl, for a checkout, the packages and the images. Sourced by their launchers and by
+# class-archive; docs/jvm.md explains the settings. It runs at every start, so it starts no JVM and few other processes.
+
+jvm_bin=${BASH_SOURCE[0]%/*}
+flags=()
+
+# Sets java, java_home and java_release, such as 17. The release is 0 if java is a wrapper script outside of a JDK.
+find_java() {
+  local line
+  if [ -n "${JAVA_HOME:-}" ]; then
+    java=$JAVA_HOME/bin/java
+    [ -x "$java" ] || die "JAVA_HOME has no bin/java: $JAVA_HOME"
+  else
+    hash java 2>/dev/null || die "no java: install a JRE of release 17 or later, or set JAVA_HOME"
+    java=$(command -v java)
+  fi
+  java_home=$(readlink -f "$java" 2>/dev/null) || java_home=$java
+  java_home=${java_home%/bin/*}
+  java_release=0
+  [ -r "$java_home/release" ] || return 0
+  while read -r line; do
+    [[ ! $line =~ ^JAVA_VERSION=\"([0-9]+) ]] || java_release=${BASH_REMATCH[1]}
+  done <"$java_home/release"
+}
+
+# list_jars DIRECTORY: sets jars and class_path. An archive requires the same order at every start, which 'lib/*' does not give.
+list_jars() {
+  local LC_ALL=C IFS=:
+  jars=("$1"/*.jar)
+  class_path=${jars[*]}
+}
+
+# Sets user_options to the options that the JVM reads from the environment, including the files that they name.
+read_user_options() {
+  local rest file line pattern="[[:space:]](@|-XX:VMOptionsFile=)(\"([^\"]*)\"|'([^']*)'|([^[:space:]]+))(.*)"
+  user_options=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} "
+  rest=$user_options
+  while [[ $rest =~ $pattern ]]; do
+    file=${BASH_REMATCH[3]}${BASH_REMATCH[4]}${BASH_REMATCH[5]} rest=${BASH_REMATCH[6]}
+    [[ -f $file && -r $file ]] || continue
+    while read -r line || [ -n "$line" ]; do user_options+="${line%%#*} "; done <"$file"
+  done
+}
+
+# user_sets PATTERN: whether one of the user's options starts with this regular expression.
+user_sets() {
+  local pattern="[[:space:]\"']($1)"
+  [[ $user_options =~ $pattern ]]
+}
+
+# default FLAG...: adds each -XX or -D flag unless the user sets it. The command line would override the user's variables.
+default() {
+  local flag name
+  for flag in "$@"; do
+    name=${flag#-XX:}
+    name=${name#[+-]}
+    user_sets "-(XX:[+-]?)?${name%%=*}[=[:space:]\"']" || flags+=("$flag")
+  done
+}
+
+# internal_default Diagnostic|Experimental FLAG: a default for tested releases only. A later JVM may drop the flag, and not start with it.
+internal_default() {
+  if ((java_release >= 17 && java_release <= 25)); then
+    flags+=("-XX:+Unlock$1VMOptions")
+    default "$2"
+  fi
+}
+
+# Sets processors to the number that the JVM will use: the user's, or those of the machine within a container's CPU limit.
+count_processors() {
+  local quota=max period=0
+  if user_sets '-XX:ActiveProcessorCount=([1-9][0-9]*)'; then
+    processors=${BASH_REMATCH[2]}
+    return
+  fi
+  processors=$(nproc || getconf _NPROCESSORS_ONLN || echo 1)
+  if [ -r /sys/fs/cgroup/cpu.max ]; then
+    read -r quota period </sys/fs/cgroup/cpu.max || true
+  elif [ -r /sys/fs/cgroup/cpu/cpu.cfs_quota_us ]; then
+    { read -r quota </sys/fs/cgroup/cpu/cpu.cfs_quota_us && read -r period </sys/fs/cgroup/cpu/cpu.cfs_period_us; } || true
+  fi
+  if [[ $quota =~ ^[0-9]+$ ]] && ((period > 0 && quota < processors * period)); then
+    processors=$(((quota + period - 1) / period))
+  fi
+} 2>/dev/null
+
+# Groups of options that conflict with each other: if the user sets one, no default of the group applies.
+readonly SETS_INITIAL_HEAP='-Xms|-XX:(InitialHeapSize|MinHeapSize|InitialRAM)'
+readonly SETS_MAX_HEAP='-Xmx|-XX:(MaxHeapSize|MaxRAMPercentage|MaxRAMFraction)'
+readonly SETS_YOUNG_SIZE='-Xmn|-XX:(NewSize|MaxNewSize|NewRatio|G1NewSizePercent|G1MaxNewSizePercent)'
+readonly SETS_FREE_RATIO='-Xm(in|ax)f|-XX:M(in|ax)HeapFreeRatio'
+readonly SETS_COLLECTOR='-XX:[+-]Use(G1|Serial|Parallel|Z|Shenandoah|Epsilon)GC'
+readonly SETS_COMPILER='-Xint|-XX:[+-]?(TieredStopAtLevel|TieredCompilation|CompilationMode)'
+readonly SETS_ARCHIVE='-Xshare|-XX:[+-]?(SharedArchiveFile|ArchiveClassesAtExit|AutoCreateSharedArchive|AOT(Cache|Mode|Configuration))'
+
+common_flags() {
+  flags=()
+  read_user_options
+  # The counters for jps and jstat wake a thread 20 times a second. jcmd PID works without them.
+  default -XX:-UsePerfData
+  # Java 24 and later warn at every start unless Netty may use both. On Java 17 the flag would only slow down the start.
+  if ((java_release == 0 || java_release >= 22)); then
+    flags+=(--enable-native-access=ALL-UNNAMED)
+    default -Dsun.misc.unsafe.memory.access=allow
+  fi
+}
+
+# Sets flags for a node.
+node_flags() {
+  common_flags
+  count_processors
+
+  # The heap grows with the state, up to half of the machine's or container's memory. 4 GiB hold over two million instances.
+  user_sets "$SETS_INITIAL_HEAP" || flags+=(-Xms32m)
+  user_sets "$SETS_MAX_HEAP" || default -XX:MaxRAMPercentage=50 -XX:ErgoHeapSizeLimit=4g
+  # G1, because a full collection of a large state by Serial or Parallel takes longer than the election timeout.
+  if ! user_sets "$SETS_COLLECTOR" || user_sets '-XX:\+UseG1GC'; then
+    default -XX:+UseG1GC -XX:MaxGCPauseMillis=50 -XX:GCTimeRatio=3
+    # Under load G1 would fill 60 % of the heap with short-lived objects, and all of that memory would stay resident.
+    user_sets "$SETS_YOUNG_SIZE" || flags+=("-XX:MaxNewSize=$((processors < 2 ? 32 : processors > 8 ? 128 : 16 * processors))m")
+    # It would also double the heap whenever collections are frequent, as during the start.
+    internal_default Experimental -XX:G1ExpandByPercentOfAvailable=1
+    # Return unused heap to the system after each marking cycle, and run one after five minutes without a collection.
+    user_sets "$SETS_FREE_RATIO" || flags+=(-XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40)
+    default -XX:G1PeriodicGCInterval=300000
+  fi
+
+  # On few processors C2 needs minutes under load, and until then the profiling code runs at a third of the speed of plain C1 code.
+  if ((processors <= 4)); then
+    user_sets "$SETS_COMPILER" || flags+=(-XX:TieredStopAtLevel=1)
+    # If the user enables C2, smaller compilation units shorten that time.
+    default -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6
+  fi
+
+  # A node that is out of memory exits, and its supervisor restarts it. A crash report goes to the log: no directory may be writable.
+  default -XX:+ExitOnOutOfMemoryError
+  user_sets '-XX:\+?ErrorFile' || default -XX:+ErrorFileToStderr
+  # Otherwise the Netty shaded into Ratis caches direct memory for each of its threads.
+  default -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false
+  # A member that restarts in a container may have a new address.
+  default -Dsun.net.inetaddr.ttl=5 -Dsun.net.inetaddr.negative.ttl=1 -Dnetworkaddress.cache.ttl=5
+  # glibc would create eight arenas for each processor, and each of them keeps the memory that was freed in it.
+  export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
+}
+
+# Sets flags for registryctl, including the agent: short runs and a small heap need neither C2 nor a concurrent collector.
+registryctl_flags() {
+  common_flags
+  user_sets "$SETS_INITIAL_HEAP" || flags+=(-Xms8m)
+  user_sets "$SETS_COLLECTOR" || flags+=(-XX:+UseSerialGC)
+  user_sets "$SETS_COMPILER" || flags+=(-XX:TieredStopAtLevel=1)
+}
+
+# describe_files FILE...: prints the name, size and modification time of each file that exists, by GNU or BSD stat.
+describe_files() {
+  case $OSTYPE in
+    darwin* | *bsd*) stat -L -f '%N %z %m' "$@" ;;
+    *) stat -L -c '%n %s %Y' "$@" ;;
+  esac 2>/dev/null || true
+}
+
+# describe_inputs LIB [ARCHIVE]: describes the JDK and the jars that an archive depends on, and then the archive itself.
+describe_inputs() (
+  cd -P "$1" >/dev/null || return 0
+  list_jars "$PWD"
+  describe_files "$java_home/bin/java" "$java_home/lib/modules" "${jars[@]}" "${@:2}"
+)
+
+# archive_paths PROGRAM LIB: sets installed_archive, beside the jars, and cached_archive, for users who cannot write there.
+archive_paths() {
+  local cache=${CACHE_DIRECTORY:-${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/service-registry}
+  installed_archive=${2%/*}/$1-$java_release.jsa
+  cached_archive=${cache%%:*}/${2//\//_}-$java_release.jsa
+}
+
+# find_archive PROGRAM LIB: sets archive, and fails unless there is one that is unchanged and was made of this JDK and these jars.
+# A JVM would ignore most stale archives by itself, but then nothing would replace them.
+find_archive() {
+  local recorded
+  archive_paths "$1" "$2"
+  for archive in "$installed_archive" "$cached_archive"; do
+    [[ -r $archive && -r $archive.inputs ]] || continue
+    [[ $archive == "$installed_archive" || -O $archive ]] || continue # an archive is code: do not run another user's
+    IFS= read -r -d '' recorded <"$archive.inputs" || true
+    [ "$recorded" != "$(describe_inputs "$2" "$archive")" ] || return 0
+  done
+  return 1
+}
+
+# use_archive PROGRAM LIB: adds the flags for the class archive. If there is none, creates it in the background for the next start.
+use_archive() {
+  if [ "${REGISTRY_CLASS_ARCHIVE:-}" = off ] || user_sets "$SETS_ARCHIVE"; then
+    return 0
+  elif ! find_archive "$1" "$2"; then
+    ("$jvm_bin/class-archive" --background "$1" "$java" </dev/null >/dev/null 2>&1 &)
+    return 0
+  fi
+  if ((java_release >= 25)); then
+    flags+=(-XX:AOTCache="$archive")
+    user_sets '-Xlog:.*aot' || flags+=('-Xlog:aot*=off')
+  else
+    flags+=(-XX:SharedArchiveFile="$archive")
+  fi
+  # Mapped at its own address, the archive needs no relocation: its pages stay clean, and the processes of a machine share them.
+  internal_default Diagnostic -XX:ArchiveRelocationMode=0
+  # Some of the user's options, such as ZGC, rule the archive out. The JVM would report that on standard output.
+  user_sets '-Xlog:.*cds' || flags+=('-Xlog:cds*=off')
+}

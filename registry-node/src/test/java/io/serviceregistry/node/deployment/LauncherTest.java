@@ -1,0 +1,119 @@
+package io.serviceregistry.node.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code bin/registry-node} and {@code bin/class-archive} in an installation whose only jar is empty. */
+@EnabledOnOs(OS.LINUX)
+class LauncherTest {
+    /** Its java prints its arguments or writes an archive. Its sleep returns at once, so background work is not delayed. */
+    private static final String INSTALLATION = """
+        cp -r "$BIN" bin
+        mkdir -p lib/node jdk/bin
+        touch lib/node/a.jar
+        echo 'JAVA_VERSION="17.0.1"' >jdk/release
+        cat >jdk/bin/java <<'JAVA'
+        #!/bin/sh
+        case $* in
+          *Rehearsal) echo run >>"$HOME/rehearsals"; [ ! -e "$HOME/broken" ] && echo classes >classes ;;
+          *) echo "$*" ;;
+        esac
+        JAVA
+        chmod +x jdk/bin/java
+        ln -s /bin/true jdk/bin/sleep
+        """;
+
+    private static final String USES_ARCHIVE = "-XX:SharedArchiveFile=";
+    /** Starts a node, and waits for its background work too, which inherits the extra descriptor of the pipe. */
+    private static final String START = "bin/registry-node 3>&1 | cat";
+
+    private final Path root;
+
+    LauncherTest(@TempDir Path root) {
+        this.root = root;
+    }
+
+    @BeforeEach
+    void install() throws Exception {
+        run(INSTALLATION);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "-XX:MaxRAM=1g | MaxHeapSize=536870912 InitialHeapSize=33554432 UseG1GC=true",
+                "-XX:MaxRAM=64g | MaxHeapSize=4294967296",
+                "-XX:ActiveProcessorCount=4 | TieredStopAtLevel=1",
+                "-XX:ActiveProcessorCount=5 | TieredStopAtLevel=4",
+                "-Xms512m -Xmx512m -XX:TieredStopAtLevel=4 | InitialHeapSize=536870912 TieredStopAtLevel=4",
+                "-XX:MaxRAM=8g -XX:MaxRAMPercentage=75 -Xmn200m | MaxHeapSize=6442450944 MaxNewSize=209715200",
+                "-XX:+UseSerialGC -XX:-ExitOnOutOfMemoryError | UseSerialGC=true ExitOnOutOfMemoryError=false",
+                "-XX:MaxGCPauseMillis=20 -XX:MinHeapFreeRatio=60 | MaxGCPauseMillis=20 MinHeapFreeRatio=60",
+                "@options | UseParallelGC=true"
+            })
+    void aRealJvmTakesTheDefaultsAndTheUsersOverrides(String options, String expected) throws Exception {
+        String flags = run("""
+            printf '# -XX:+UseG1GC\\n-XX:+UseParallelGC' >options
+            JAVA_HOME=$REAL_JAVA REGISTRY_CLASS_ARCHIVE=off JDK_JAVA_OPTIONS='%s -XX:+PrintFlagsFinal' bin/registry-node 2>&1 \\
+              | awk '$3 == "=" { print $2 "=" $4 }'
+            """.formatted(options));
+
+        assertThat(flags.lines()).contains(expected.split(" "));
+    }
+
+    @Test
+    void theFirstStartsCreateOneArchiveForTheNext() throws Exception {
+        assertThat(run("for n in 1 2 3; do " + START + " & done; wait")).contains("boot.Main");
+
+        assertThat(run(START)).contains(USES_ARCHIVE);
+        assertThat(root.resolve("rehearsals")).hasContent("run");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "touch -d 2001-01-01 lib/node/a.jar",
+                "touch lib/node/b.jar",
+                "echo >>jdk/bin/java",
+                "truncate -s 3 lib/node-17.jsa"
+            })
+    void aStaleOrTruncatedArchiveIsNotUsedButReplaced(String change) throws Exception {
+        run("bin/class-archive; " + change);
+
+        assertThat(run(START)).doesNotContain(USES_ARCHIVE);
+        assertThat(run(START)).contains(USES_ARCHIVE);
+    }
+
+    @Test
+    void aFailedRehearsalIsNotRepeatedAtEveryStart() throws Exception {
+        run("touch broken; " + START);
+
+        assertThat(run(START)).contains("boot.Main").doesNotContain(USES_ARCHIVE);
+        assertThat(root.resolve("rehearsals")).hasContent("run");
+    }
+
+    private String run(String script) throws Exception {
+        ProcessBuilder bash = new ProcessBuilder("bash", "-ec", script).directory(root.toFile());
+        var environment = bash.environment();
+        environment.clear();
+        environment.put("PATH", root.resolve("jdk/bin") + ":" + System.getenv("PATH"));
+        environment.put("HOME", root.toString());
+        environment.put("BIN", Deployment.file("registry-node/bin").toRealPath().toString());
+        environment.put("REAL_JAVA", System.getProperty("java.home"));
+        Process process = bash.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+}
