@@ -10,6 +10,7 @@ const SILENCE_MILLIS = 12_000;
 const LONGEST_WAIT_MILLIS = 5_000;
 /** A state that is older than this is of a node that has lost the others. */
 export const OLD_MILLIS = 3_000;
+export const UNKNOWN_AGE_MILLIS = 3_155_760_000_000;
 const TOO_OLD_MILLIS = 10_000;
 /** How long to stay with a node for, however old its state: perhaps none has a majority. */
 const STAY_MILLIS = 60_000;

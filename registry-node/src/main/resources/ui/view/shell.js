@@ -1,6 +1,6 @@
 // What is around every page: where it is, whether it is live, and how it looks.
 import {HOME, host} from '../api.js';
-import {OLD_MILLIS, canMove} from '../live.js';
+import {OLD_MILLIS, UNKNOWN_AGE_MILLIS, canMove} from '../live.js';
 import {duration, number, time} from '../format.js';
 import {lack} from '../rights.js';
 import {to} from '../route.js';
@@ -73,7 +73,7 @@ function connection(trouble) {
     return pill('refused', state.refusal === null ? 'Not allowed to watch' : 'Not signed in', '');
   }
   if (isOld()) {
-    return pill('reconnecting', `From ${node}, which is cut off`, `state of ${duration(state.live.ageMillis)} ago`);
+    return pill('reconnecting', `From ${node}, which is cut off`, isAgeUnknown() ? 'state of unknown age' : `state of ${duration(state.live.ageMillis)} ago`);
   }
   const where = {
     live: `Live from ${node}`,
@@ -88,6 +88,10 @@ function pill(tone, where, detail) {
   return el.p({class: `connection ${tone}`}, el.span({class: 'dot', 'aria-hidden': 'true'}), el.span({role: 'status'}, where), el.span({class: 'dim'}, detail));
 }
 
+function isAgeUnknown() {
+  return state.live.ageMillis === UNKNOWN_AGE_MILLIS;
+}
+
 function isOld() {
   return state.live.phase === 'live' && state.live.ageMillis > OLD_MILLIS;
 }
@@ -98,7 +102,7 @@ function warnings() {
     phase === 'reconnecting' && Date.now() - since > NEWS_MILLIS ? el.p({class: 'notice warn'}, `What is shown here is of ${time(since)}. ${why}.`) : null,
     phase === 'connecting' && why ? el.p({class: 'notice bad'}, why) : null,
     phase === 'refused' && !lack('DISCOVER') ? el.p({class: 'notice info'}, why) : null,
-    isOld() ? el.p({class: 'notice warn'}, `${node} has had no majority for ${duration(ageMillis)}: the others may know more.`) : null,
+    isOld() ? el.p({class: 'notice warn'}, `${node} has had no majority ${isAgeUnknown() ? 'since it restarted' : `for ${duration(ageMillis)}`}: the others may know more.`) : null,
   ];
 }
 

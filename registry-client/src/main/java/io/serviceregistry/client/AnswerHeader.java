@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param logIndex the log index of the state answered from; for a write, the index of its entry
  * @param commandIndex for a write: the command's place in its entry, from 0
  * @param registryTimeMillis the registry time of the state answered from
- * @param age with a LOCAL read: how old the answer may be; null otherwise, and when the node never knew
+ * @param age with a LOCAL read: how old the answer may be; 100 years if {@link #isAgeUnknown}; null with other reads
  */
 public record AnswerHeader(
         String clusterId,
@@ -30,11 +30,18 @@ public record AnswerHeader(
         long registryTimeMillis,
         @Nullable Duration age) {
 
+    private static final Duration UNKNOWN_AGE = Duration.ofMillis(3_155_760_000_000L);
+
     public AnswerHeader {
         Objects.requireNonNull(clusterId, "clusterId");
         Objects.requireNonNull(nodeId, "nodeId");
         Objects.requireNonNull(role, "role");
         Objects.requireNonNull(leaderId, "leaderId");
         Objects.requireNonNull(leaderAddress, "leaderAddress");
+    }
+
+    /** Returns true if the node has restarted and has not reached a majority since, so that the response may be of any age. */
+    public boolean isAgeUnknown() {
+        return UNKNOWN_AGE.equals(age);
     }
 }

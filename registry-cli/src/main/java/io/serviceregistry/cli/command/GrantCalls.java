@@ -2,6 +2,7 @@ package io.serviceregistry.cli.command;
 
 import io.serviceregistry.cli.output.AccessJson;
 import io.serviceregistry.cli.output.AccessText;
+import io.serviceregistry.cli.output.ServiceText;
 import io.serviceregistry.cli.output.WriteJson;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.Grant;
@@ -47,7 +48,7 @@ final class GrantCalls {
             AnswerHeader header = page.header();
             session.answer(AccessJson.grants(header, grants), () -> {
                 session.terminal().answer(AccessText.grants(grants, header.registryTimeMillis()));
-                session.terminal().answer("revision " + header.revision() + ", from " + header.nodeId());
+                session.terminal().answer("revision " + header.revision() + ", from " + ServiceText.source(header));
             });
         }
         return 0;

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.command;
 
 import io.serviceregistry.cli.output.NamespaceJson;
 import io.serviceregistry.cli.output.NamespaceText;
+import io.serviceregistry.cli.output.ServiceText;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.NamespacePage;
 import io.serviceregistry.client.NamespaceSummary;
@@ -50,6 +51,6 @@ final class Namespaces implements Callable<Integer> {
         } else {
             session.terminal().answer(NamespaceText.table(namespaces));
         }
-        session.terminal().answer("revision " + header.revision() + ", from " + header.nodeId());
+        session.terminal().answer("revision " + header.revision() + ", from " + ServiceText.source(header));
     }
 }

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.command;
 
 import io.serviceregistry.cli.output.OverrideJson;
 import io.serviceregistry.cli.output.OverrideText;
+import io.serviceregistry.cli.output.ServiceText;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.OverridePage;
@@ -126,7 +127,7 @@ final class OverrideCommand extends CommandGroup {
             } else {
                 session.terminal().answer(OverrideText.table(overrides, header.registryTimeMillis()));
             }
-            session.terminal().answer("revision " + header.revision() + ", from " + header.nodeId());
+            session.terminal().answer("revision " + header.revision() + ", from " + ServiceText.source(header));
         }
     }
 }

@@ -54,6 +54,6 @@ final class Services implements Callable<Integer> {
         } else {
             session.terminal().answer(ServiceText.services(services));
         }
-        session.terminal().answer("revision " + header.revision() + ", from " + header.nodeId());
+        session.terminal().answer("revision " + header.revision() + ", from " + ServiceText.source(header));
     }
 }

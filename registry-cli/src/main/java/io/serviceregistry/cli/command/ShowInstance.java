@@ -2,6 +2,7 @@ package io.serviceregistry.cli.command;
 
 import io.serviceregistry.cli.output.InstanceJson;
 import io.serviceregistry.cli.output.InstanceText;
+import io.serviceregistry.cli.output.ServiceText;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceAnswer;
 import io.serviceregistry.client.RegistryClient;
@@ -31,6 +32,9 @@ final class ShowInstance implements Callable<Integer> {
         try (RegistryClient client = session.connect()) {
             InstanceAnswer answer = client.getInstance(arguments.key(), consistency.options());
             Instance instance = answer.instance();
+            if (answer.header().isAgeUnknown()) {
+                session.terminal().notice("From " + ServiceText.source(answer.header()));
+            }
             session.answer(
                     InstanceJson.of(instance),
                     () -> session.terminal()

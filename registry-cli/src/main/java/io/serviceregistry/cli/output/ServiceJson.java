@@ -62,5 +62,8 @@ public final class ServiceJson {
         if (header.age() != null) {
             json.put("age_millis", header.age().toMillis());
         }
+        if (header.isAgeUnknown()) {
+            json.put("age_unknown", true);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.output;
 
 import io.serviceregistry.cli.output.Table.Cell;
+import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceSummary;
@@ -22,9 +23,9 @@ public final class ServiceText {
         if (leftOut > 0) {
             line.append(" (").append(leftOut).append(leftOut == 1 ? " more matches)" : " more match)");
         }
-        line.append(", from ").append(found.header().nodeId());
+        line.append(", from ").append(source(found.header()));
         Duration age = found.header().age();
-        if (age != null) {
+        if (age != null && !found.header().isAgeUnknown()) {
             line.append(", at most ").append(HumanDuration.format(age)).append(" old");
         }
         if (found.spilledOver()) {
@@ -34,6 +35,11 @@ public final class ServiceText {
             line.append("; HELD: lapsed instances are answered as if healthy, see 'registryctl hold release'");
         }
         return line.toString();
+    }
+
+    /** The node that responded, with a warning if the age of its state is unknown. */
+    public static String source(AnswerHeader header) {
+        return header.nodeId() + (header.isAgeUnknown() ? ", of UNKNOWN AGE (restarted without a majority)" : "");
     }
 
     /** The sentence that stands for an empty list. */

@@ -61,6 +61,7 @@ import io.serviceregistry.node.service.ReadConsistency;
 import io.serviceregistry.node.service.Registrations;
 import io.serviceregistry.node.service.RequestIdentity;
 import io.serviceregistry.node.service.ServiceHistory;
+import io.serviceregistry.node.service.StaleReads;
 import io.serviceregistry.node.service.Submissions;
 import io.serviceregistry.node.service.UseCases;
 import io.serviceregistry.node.service.Watches;
@@ -199,6 +200,13 @@ public final class Node {
                 raft.consensus(),
                 new Storage(raft, diskWatch),
                 replica,
+                new StaleReads(
+                        raft.storedEntries(),
+                        raft.consensus(),
+                        views,
+                        config.raft().electionTimeoutMax(),
+                        clock,
+                        threads.disk()),
                 tls::status,
                 auth,
                 clock);
@@ -422,6 +430,7 @@ public final class Node {
     private void lookAround() {
         quarantine.act();
         replica.state().watches().tick();
+        self.tick();
         diary.tick();
         checks.tick();
         threads.completions().execute(responses::tick);

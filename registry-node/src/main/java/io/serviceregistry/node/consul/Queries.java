@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
@@ -18,11 +20,17 @@ import io.serviceregistry.node.service.DeniedException;
 import io.serviceregistry.node.service.ReadOptions;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.StreamSupport;
 
 /** The frame of every read that has an index: its consistency, its wait and its headers. Thread-safe, never blocks. */
 final class Queries {
@@ -68,7 +76,7 @@ final class Queries {
                                     return new SharedResponses.Content(
                                             topic.index(newest.catalog()),
                                             ResponseHeaders.of(HttpStatus.OK),
-                                            Answers.body(answer.apply(newest)));
+                                            Answers.body(known(newest, answer.apply(newest))));
                                 })
                         .thenCompose(shared -> BudgetedResponses.sendShared(
                                 call.context(), jsonHeaders(call, topic, seen, shared.version()), shared.body())));
@@ -84,7 +92,25 @@ final class Queries {
                                 () -> BudgetedResponses.send(
                                         call.context(),
                                         jsonHeaders(call, topic, seen, 0),
-                                        Answers.body(answer.apply(seen)))));
+                                        Answers.body(known(seen, answer.apply(seen))))));
+    }
+
+    /** Returns the result, unless it is empty and comes from a view of unknown age. */
+    private static Object known(Seen seen, Object result) {
+        if (!seen.from().isAgeUnknown()) {
+            return result;
+        }
+        if (result instanceof Answers.Rows rows) {
+            Iterator<? extends JsonNode> all = rows.stream().iterator();
+            seen.from().requireKnown(all::hasNext);
+            return new Answers.Rows(
+                    StreamSupport.stream(Spliterators.spliteratorUnknownSize(all, Spliterator.ORDERED), false));
+        }
+        seen.from()
+                .requireKnown(() -> result instanceof Map<?, ?> names
+                        ? !Set.of(CatalogQueries.CONSUL).containsAll(names.keySet())
+                        : !(result instanceof NullNode) && !List.of().equals(result));
+        return result;
     }
 
     /** What to answer from, once the call has waited as it asks to. */

@@ -144,7 +144,9 @@ public final class Failures {
                     message(cause),
                     absent.from().map(Failures::metadata).orElse(Map.of()));
         }
-        return new Failure(plainReason(cause), message(cause), Map.of());
+        boolean staleOnly = cause instanceof NotServingException notServing
+                && notServing.reason() == NotServingException.Reason.STALE_READS_ONLY;
+        return new Failure(plainReason(cause), message(cause), staleOnly ? Map.of("stale_reads", "true") : Map.of());
     }
 
     /** Which state says so: what the header of an answer would have. */
@@ -159,7 +161,7 @@ public final class Failures {
     private static ErrorReason plainReason(Throwable cause) {
         if (cause instanceof NotServingException notServing) {
             return switch (notServing.reason()) {
-                case NOT_READY, CANNOT_TELL -> ErrorReason.ERROR_REASON_NOT_READY;
+                case NOT_READY, STALE_READS_ONLY, CANNOT_TELL -> ErrorReason.ERROR_REASON_NOT_READY;
                 case STATE_DIVERGED -> ErrorReason.ERROR_REASON_STATE_DIVERGED;
                 case STOPPING -> ErrorReason.ERROR_REASON_STOPPING;
             };

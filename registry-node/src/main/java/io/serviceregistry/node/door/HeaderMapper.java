@@ -41,6 +41,9 @@ public final class HeaderMapper {
     public ResponseHeader of(ReadView from) {
         ResponseHeader.Builder header = at(here(), from.state());
         from.ageMillis().ifPresent(header::setAgeMillis);
+        if (from.isAgeUnknown()) {
+            header.setAgeUnknown(true);
+        }
         return header.build();
     }
 

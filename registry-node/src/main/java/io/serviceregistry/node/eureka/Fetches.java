@@ -86,6 +86,7 @@ final class Fetches {
     private SharedResponses.Content content(Key key, NamespaceView view) {
         Question question = key.question();
         Question.Found found = question.find(view, vips);
+        view.from().requireKnown(() -> !found.hash().isEmpty()); // a client would drop the instances that it knows
         long version = question.version(found.revision(), view.from().state().timeMillis());
         List<Deflated> parts = encoder.encode(question.kind(), found, key.format());
         if (parts.isEmpty()) {

@@ -5,6 +5,7 @@ import io.serviceregistry.node.disk.NodeDisk;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.Electorate;
 import io.serviceregistry.node.replication.Replicator;
+import io.serviceregistry.node.replication.StoredEntries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -203,6 +204,11 @@ public final class RatisNode implements Electorate {
     /** The log. */
     public Replicator replicator() {
         return replicator;
+    }
+
+    /** The entries on this node's disk; readable after {@link #start}. */
+    public StoredEntries storedEntries() {
+        return retained;
     }
 
     /** What this node knows of its place in the cluster. */

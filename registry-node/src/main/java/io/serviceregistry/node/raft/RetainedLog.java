@@ -1,13 +1,20 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.codec.EntryCodec;
+import io.serviceregistry.node.core.command.Entry;
+import io.serviceregistry.node.replication.StoredEntries;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * The log that a member finds on its disk when it starts. The {@link LowWaterMark} proves how much of it is committed, so that part is
  * applied without waiting for a leader. Thread-safe.
  */
-final class RetainedLog {
+final class RetainedLog implements StoredEntries {
     private final RaftServer.Division division;
     private final long markIndex;
 
@@ -22,6 +29,30 @@ final class RetainedLog {
         RaftLog log = division.getRaftLog();
         if (log.getFlushIndex() >= markIndex) {
             log.updateCommitIndex(markIndex, division.getInfo().getCurrentTerm(), false);
+        }
+    }
+
+    @Override
+    public long committedAtStart() {
+        return markIndex;
+    }
+
+    @Override
+    public End end() {
+        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+        return last == null ? new End(0, RaftLog.INVALID_LOG_INDEX) : new End(last.getTerm(), last.getIndex());
+    }
+
+    @Override
+    public void readAfter(long index, Consumer<Entry> reader) throws IOException {
+        RaftLog log = division.getRaftLog();
+        long end = log.getNextIndex();
+        for (long next = index + 1; next < end; next++) {
+            LogEntryProto logged = log.get(next); // null if a leader has replaced it meanwhile
+            if (logged != null && logged.hasStateMachineLogEntry()) {
+                reader.accept(EntryCodec.decode(
+                        logged.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
+            }
         }
     }
 }

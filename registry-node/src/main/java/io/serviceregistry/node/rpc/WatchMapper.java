@@ -5,6 +5,7 @@ import io.serviceregistry.node.core.model.EffectiveStatus;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.door.EnumPairs;
 import io.serviceregistry.node.door.HeaderMapper;
+import io.serviceregistry.node.service.ReadView;
 import io.serviceregistry.node.service.WatchQuery;
 import io.serviceregistry.node.service.Watches;
 import io.serviceregistry.node.watch.WatchContent;
@@ -93,8 +94,12 @@ final class WatchMapper {
     }
 
     private WatchSynced synced(WatchContent.Synced synced, WatchQuery query) {
+        ReadView now = watches.now();
         WatchSynced.Builder mapped = WatchSynced.newBuilder()
-                .setHeader(headers.of(synced.view()))
+                .setHeader(
+                        now.isAgeUnknown()
+                                ? headers.of(new ReadView(synced.view(), now.ageMillis(), now.rights()))
+                                : headers.of(synced.view()))
                 .setReconnectSpreadMillis(watches.reconnectSpreadMillis());
         Watches.explain(synced.view(), query).forEach((name, selection) -> {
             WatchedService.Builder service = WatchedService.newBuilder()

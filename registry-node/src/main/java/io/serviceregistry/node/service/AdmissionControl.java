@@ -70,13 +70,28 @@ public final class AdmissionControl {
      * @throws OverBudgetException when its caller makes too many
      */
     Pass admit(Caller caller, Action action, Need... needs) {
+        return admit(caller, action, false, needs);
+    }
+
+    /** The same for a read, which a node that is not ready may serve if the caller accepts data of unknown age. */
+    Pass admitRead(Caller caller, Action action, ReadOptions read, Need... needs) {
+        return admit(caller, action, read.acceptsUnknownAge(), needs);
+    }
+
+    private Pass admit(Caller caller, Action action, boolean acceptsUnknownAge, Need... needs) {
         witness.accept(caller, action);
         if (action.needsReadyNode()) {
-            requireServing();
+            requireServing(acceptsUnknownAge);
         }
         Pass pass = new Pass(
                 caller, action, auth.identities().prove(caller.credentials(), caller.address()), List.of(needs), auth);
         CatalogView view = views.current();
+        if (!pass.identity().isOperator()
+                && pass.findRights(view).filter(readiness::mayBeRevoked).isPresent()) {
+            throw new NotServingException(
+                    Reason.NOT_READY,
+                    "the node has not caught up since it started, and its log may change the caller's permissions");
+        }
         if (pass.identity().isAnonymous()) {
             anonymousCalls.increment();
         }
@@ -97,7 +112,7 @@ public final class AdmissionControl {
         }
         return confirmedView(pass, pass.caller().within(CONFIRM_WITHIN)).handle((confirmed, failure) -> {
             if (failure != null) {
-                requireServing();
+                requireServing(false);
             }
             return pass.require(views.current());
         });
@@ -149,15 +164,22 @@ public final class AdmissionControl {
         return new Audit(wanted ? Optional.of(auth.audit()) : Optional.empty(), pass.identity(), what);
     }
 
-    private void requireServing() {
+    private void requireServing(boolean acceptsUnknownAge) {
         if (stopping.isDone()) {
             throw stopping();
         }
         requireRightState();
+        boolean staleReads = readiness.servesStaleReads();
+        if (staleReads && acceptsUnknownAge) {
+            return;
+        }
         // Writes too: what they are good for is counted from this node's registry time, which is old until it catches
         // up.
         readiness.notReadyReason().ifPresent(reason -> {
-            throw new NotServingException(Reason.NOT_READY, reason);
+            throw staleReads
+                    ? new NotServingException(
+                            Reason.STALE_READS_ONLY, reason + "; it serves only LOCAL reads without a maximum age")
+                    : new NotServingException(Reason.NOT_READY, reason);
         });
     }
 

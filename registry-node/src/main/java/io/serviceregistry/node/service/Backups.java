@@ -35,7 +35,7 @@ public final class Backups {
      */
     public CompletableFuture<ReadView> state(Caller caller, ReadOptions read) {
         read.check("read");
-        Pass pass = admission.admit(caller, Action.BACK_UP, Need.of(Verb.ADMIN, Scope.EVERYTHING));
+        Pass pass = admission.admitRead(caller, Action.BACK_UP, read, Need.of(Verb.ADMIN, Scope.EVERYTHING));
         return admission
                 .audit(pass, () -> "back up")
                 .of(reads.view(pass, read), from -> OptionalLong.of(from.state().revision()));

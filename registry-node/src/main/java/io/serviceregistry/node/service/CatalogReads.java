@@ -26,7 +26,7 @@ public final class CatalogReads {
 
     /** A view with the caller's rights in it; throws and completes as {@link Discovery} does. */
     public CompletableFuture<ReadView> view(Caller caller, ReadOptions read, Need... needs) {
-        return reads.view(reads.admission().admit(caller, Action.READ, needs), read);
+        return reads.view(reads.admission().admitRead(caller, Action.READ, read, needs), read);
     }
 
     /** A linearizable view for an owner who is about to write. Of the budget for renewals, which no lookup can use up. */

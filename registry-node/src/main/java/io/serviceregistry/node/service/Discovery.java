@@ -106,8 +106,10 @@ public final class Discovery {
         ServiceKey key = InstanceRules.service("", query.service());
         Choice choice = Choice.read(query);
         Paging paging = Paging.read(clusterId, key, choice, query);
-        return view(caller, Scope.of(key), query.read())
-                .thenApply(from -> new ServiceAnswer(from, key, choice, paging));
+        return view(caller, Scope.of(key), query.read()).thenApply(from -> {
+            from.requireKnown(() -> from.view().instancesOf(key).stream().anyMatch(choice::keeps));
+            return new ServiceAnswer(from, key, choice, paging);
+        });
     }
 
     /** Instances of a namespace, or of one of its services. */
@@ -123,11 +125,11 @@ public final class Discovery {
     /** One instance, in whatever status; {@link InstanceNotFoundException} when it is not registered. */
     public CompletableFuture<InstanceAnswer> instance(Caller caller, InstanceKey instance, ReadOptions read) {
         InstanceKey key = InstanceRules.key("key", instance);
-        return view(caller, Scope.of(key.service()), read)
-                .thenApply(from -> from.view()
-                        .find(key)
-                        .map(found -> new InstanceAnswer(from, found))
-                        .orElseThrow(() -> new InstanceNotFoundException(key, from)));
+        return view(caller, Scope.of(key.service()), read).thenApply(from -> {
+            Optional<InstanceView> found = from.view().find(key);
+            from.requireKnown(found::isPresent);
+            return new InstanceAnswer(from, found.orElseThrow(() -> new InstanceNotFoundException(key, from)));
+        });
     }
 
     /**
@@ -184,6 +186,7 @@ public final class Discovery {
 
     private static ServicesAnswer page(ReadView from, String namespace, int size, String after, PageTokens tokens) {
         List<Service> found = from.services(namespace, after, size + 1);
+        from.requireKnown(() -> !found.isEmpty());
         boolean more = found.size() > size;
         List<Service> onPage = more ? found.subList(0, size) : found;
         String token = more ? tokens.after(onPage.get(size - 1).key().service()) : "";

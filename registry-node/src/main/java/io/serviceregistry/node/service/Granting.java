@@ -83,6 +83,7 @@ public final class Granting {
             Collection<Grant> rest =
                     from.view().image().access().grants().tailMap(after, false).values();
             List<Grant> page = rest.stream().limit(size).toList();
+            from.requireKnown(() -> !page.isEmpty());
             return new Page(
                     from,
                     page,

@@ -69,6 +69,7 @@ public final class NamespaceList {
             last = next.namespace();
             page.add(summary(from.view(), last, shown));
         }
+        from.requireKnown(() -> !page.isEmpty());
         return new Page(from, page, "");
     }
 

@@ -2,6 +2,7 @@ package io.serviceregistry.node.service;
 
 import io.serviceregistry.node.agreement.OwnState;
 import io.serviceregistry.node.auth.Auth;
+import io.serviceregistry.node.core.access.Rights;
 import io.serviceregistry.node.core.state.Agreement;
 import io.serviceregistry.node.core.state.Standing;
 import io.serviceregistry.node.core.state.StateImage;
@@ -26,6 +27,7 @@ public final class NodeSelf implements Freshness, Readiness {
     private final OwnState state;
     private final Views views;
     private final CoalescedReadBarrier barrier;
+    private final StaleReads staleReads;
     private final Supplier<TlsStatus> tls;
     private final Auth auth;
     private final Clock clock;
@@ -50,6 +52,7 @@ public final class NodeSelf implements Freshness, Readiness {
             ConsensusView consensus,
             Storage storage,
             Replica replica,
+            StaleReads staleReads,
             Supplier<TlsStatus> tls,
             Auth auth,
             Clock clock) {
@@ -60,6 +63,7 @@ public final class NodeSelf implements Freshness, Readiness {
         this.state = replica.state().judged();
         this.views = replica.state().views();
         this.barrier = replica.barrier();
+        this.staleReads = staleReads;
         this.tls = tls;
         this.auth = auth;
         this.clock = clock;
@@ -68,7 +72,29 @@ public final class NodeSelf implements Freshness, Readiness {
 
     @Override
     public OptionalLong ageMillis() {
-        return barrier.ageMillis();
+        OptionalLong confirmed = barrier.ageMillis();
+        return confirmed.isPresent() ? confirmed : OptionalLong.of(UNKNOWN_AGE_MILLIS);
+    }
+
+    /** To be called about once a second, from the start of the Raft member on. */
+    public void tick() {
+        if (!hasCaughtUp()) {
+            staleReads.tick();
+        }
+    }
+
+    private boolean hasCaughtUp() {
+        return barrier.ageMillis().isPresent();
+    }
+
+    @Override
+    public boolean servesStaleReads() {
+        return !hasCaughtUp() && storage.isAlive() && staleReads.areServed();
+    }
+
+    @Override
+    public boolean mayBeRevoked(Rights rights) {
+        return !hasCaughtUp() && staleReads.mayBeRevoked(rights);
     }
 
     /**
@@ -80,7 +106,7 @@ public final class NodeSelf implements Freshness, Readiness {
         if (!storage.isAlive()) {
             return Optional.of("the Raft member has closed");
         }
-        return barrier.ageMillis().isPresent()
+        return hasCaughtUp()
                 ? Optional.empty()
                 : Optional.of("the node has not caught up with a majority since it started");
     }

@@ -8,6 +8,8 @@ public final class NotServingException extends RuntimeException {
     public enum Reason {
         /** It has not caught up since it started, so that its answers would be wrong. */
         NOT_READY,
+        /** The same, but it serves {@code LOCAL} reads without a maximum age. */
+        STALE_READS_ONLY,
         /** It lacks the key by which to judge these credentials. */
         CANNOT_TELL,
         /** Its state differs from that of the majority, so that its answers could be wrong. */

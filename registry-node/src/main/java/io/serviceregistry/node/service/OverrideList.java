@@ -94,6 +94,7 @@ public final class OverrideList {
                 last = next;
             }
         }
+        from.requireKnown(() -> !page.isEmpty());
         return new Page(from, page, "");
     }
 

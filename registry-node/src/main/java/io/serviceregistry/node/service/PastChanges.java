@@ -78,6 +78,7 @@ public final class PastChanges {
     }
 
     private static Page page(ReadView from, PageTokens tokens, ChangeHistory.Page found) {
+        from.requireKnown(() -> !found.changes().isEmpty());
         return new Page(
                 from,
                 found.changes(),

@@ -76,7 +76,7 @@ public final class ReadConsistency {
 
     private CompletableFuture<ReadView> local(long maxAgeMillis) {
         ReadView view = now();
-        OptionalLong ageMillis = view.ageMillis();
+        OptionalLong ageMillis = view.isAgeUnknown() ? OptionalLong.empty() : view.ageMillis();
         if (maxAgeMillis != 0 && (ageMillis.isEmpty() || ageMillis.getAsLong() > maxAgeMillis)) {
             String age = ageMillis.isEmpty() ? "unknown" : ageMillis.getAsLong() + " ms";
             return CompletableFuture.failedFuture(new NotFreshEnoughException(

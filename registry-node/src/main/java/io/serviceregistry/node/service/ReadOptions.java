@@ -21,6 +21,11 @@ public record ReadOptions(Level level, long minRevision, long maxAgeMillis) {
 
     static final ReadOptions LOCAL = new ReadOptions(Level.LOCAL, 0, 0);
 
+    /** Returns true if the caller sets no bound on the age of the response. */
+    boolean acceptsUnknownAge() {
+        return level == Level.LOCAL && maxAgeMillis == 0;
+    }
+
     /** Checks the options; {@code path} leads to them. */
     void check(String path) {
         if (level != Level.AT_LEAST && minRevision != 0) {

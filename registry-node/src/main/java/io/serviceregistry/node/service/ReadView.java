@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * The view that a read is answered from.
@@ -24,6 +25,25 @@ public record ReadView(CatalogView view, OptionalLong ageMillis, Rights rights) 
     /** At most so many services of a namespace that the caller may see, after a name. */
     List<Service> services(String namespace, String after, int limit) {
         return view.services(namespace, after, limit, rights::show);
+    }
+
+    /** Returns true if the view comes from the disk of a restarted node, and no majority has confirmed it. */
+    public boolean isAgeUnknown() {
+        return ageMillis.orElse(0) == Freshness.UNKNOWN_AGE_MILLIS;
+    }
+
+    /**
+     * Rejects an empty response from a view of unknown age: the node cannot know that nothing was registered since.
+     *
+     * @param found whether the response has content; evaluated only if the age is unknown
+     * @throws NotServingException if the age is unknown and the response is empty
+     */
+    public void requireKnown(BooleanSupplier found) {
+        if (isAgeUnknown() && !found.getAsBoolean()) {
+            throw new NotServingException(
+                    NotServingException.Reason.NOT_READY,
+                    "the node has not caught up with a majority since it started, and its disk has no result for this request");
+        }
     }
 
     /** Which state it shows. */

@@ -8,7 +8,7 @@ record Reads(ReadConsistency consistency, AdmissionControl admission) {
     /** Throws as the gate does, and completes as {@link ReadConsistency} says, or with a {@link DeniedException}. */
     CompletableFuture<ReadView> view(Caller caller, Need need, ReadOptions read) {
         read.check("read");
-        return view(admission.admit(caller, Action.READ, need), read);
+        return view(admission.admitRead(caller, Action.READ, read, need), read);
     }
 
     /** The same of a call that is admitted. */

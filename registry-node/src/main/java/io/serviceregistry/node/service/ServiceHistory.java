@@ -50,6 +50,7 @@ public final class ServiceHistory {
                             && (instanceId.isEmpty() || deed.key().instanceId().equals(instanceId)))
                     .limit(size + 1L)
                     .toList();
+            from.requireKnown(() -> !found.isEmpty());
             return found.size() > size
                     ? new Page(
                             from,

@@ -61,11 +61,14 @@ public final class Watches {
         WatchFilter filter = filter(query);
         query.read().check("read");
         query.resume().ifPresent(Watches::check);
-        Pass pass = reads.admission().admit(caller, Action.WATCH, WatchRights.needs(filter));
+        Pass pass = reads.admission().admitRead(caller, Action.WATCH, query.read(), WatchRights.needs(filter));
         return reads.view(pass, query.read())
-                .thenCompose(from -> isBehind(from, query)
-                        ? reads.view(pass, ReadOptions.LINEARIZABLE) // then it has come, if it ever was
-                        : CompletableFuture.completedFuture(from))
+                .thenCompose(from -> {
+                    from.requireKnown(() -> canContinue(from, query) && hasInstances(from, filter));
+                    return isBehind(from, query)
+                            ? reads.view(pass, ReadOptions.LINEARIZABLE) // then it has come, if it ever was
+                            : CompletableFuture.completedFuture(from);
+                })
                 .thenApply(from -> {
                     Optional<Resume> resume =
                             query.resume().map(point -> new Resume(point.revision(), isOwn(point, from)));
@@ -78,6 +81,24 @@ public final class Watches {
                     WatchRights rights = new WatchRights(pass, from, filter);
                     return hub.watch(new WatchStart(from.view(), resume, rights), rights.narrowed(), outlet);
                 });
+    }
+
+    /** Returns true unless the caller has seen a later state, or one of another cluster. */
+    private boolean canContinue(ReadView from, WatchQuery query) {
+        return !isBehind(from, query)
+                && query.resume().map(point -> isOwn(point, from)).orElse(true);
+    }
+
+    /** Returns true if an instance matches in each service that is watched by name, or else in the namespace. */
+    private static boolean hasInstances(ReadView from, WatchFilter filter) {
+        CatalogView view = from.view();
+        if (filter.services().isEmpty()) {
+            return from.services(filter.namespace(), "", Integer.MAX_VALUE).stream()
+                    .anyMatch(service -> view.views(service).stream().anyMatch(filter.keeps()));
+        }
+        return filter.services().stream()
+                .allMatch(name -> view.instancesOf(new ServiceKey(filter.namespace(), name)).stream()
+                        .anyMatch(filter.keeps()));
     }
 
     /** Returns true if this node may not have applied the revision or the founding id that the caller has seen. */

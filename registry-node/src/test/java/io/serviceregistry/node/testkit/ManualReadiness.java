@@ -1,5 +1,6 @@
 package io.serviceregistry.node.testkit;
 
+import io.serviceregistry.node.core.access.Rights;
 import io.serviceregistry.node.service.Readiness;
 import java.util.Optional;
 
@@ -26,5 +27,15 @@ public final class ManualReadiness implements Readiness {
     @Override
     public Optional<String> divergence() {
         return divergence;
+    }
+
+    @Override
+    public boolean servesStaleReads() {
+        return false;
+    }
+
+    @Override
+    public boolean mayBeRevoked(Rights rights) {
+        return false;
     }
 }

@@ -193,6 +193,11 @@ public final class KeptView implements WatchObserver {
     }
 
     @Override
+    public boolean acceptsUnknownAge() {
+        return revision == 0;
+    }
+
+    @Override
     public void stateChanged(WatchState previous, WatchState next) {
         for (Registered each : List.copyOf(listeners)) {
             each.news().tell(() -> each.listener().stateChanged(previous, next));

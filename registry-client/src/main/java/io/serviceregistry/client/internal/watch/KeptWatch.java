@@ -59,6 +59,9 @@ public final class KeptWatch {
     private static final Set<ErrorReason> AS_FRESH_AS_ASKED =
             EnumSet.of(ErrorReason.NO_QUORUM, ErrorReason.NO_LEADER, ErrorReason.NOT_FRESH_ENOUGH);
 
+    /** In the metadata of NOT_READY from a restarted node without a majority, which serves LOCAL reads. */
+    private static final String STALE_READS = "stale_reads";
+
     private static final Logger log = LoggerFactory.getLogger(KeptWatch.class);
 
     private final WatchQuery query;
@@ -322,7 +325,9 @@ public final class KeptWatch {
 
     /** A node that is cut off goes on telling what it knows, and how old that is. */
     private void freshness(ResponseHeader header) {
-        long ageNanos = header.hasAgeMillis() ? TimeUnit.MILLISECONDS.toNanos(header.getAgeMillis()) : Long.MAX_VALUE;
+        long ageNanos = header.hasAgeMillis() && !header.getAgeUnknown()
+                ? TimeUnit.MILLISECONDS.toNanos(header.getAgeMillis())
+                : Long.MAX_VALUE;
         if (ageNanos != Long.MAX_VALUE) {
             Long known = freshAtNanos;
             long fresh = heardAtNanos - ageNanos;
@@ -352,7 +357,8 @@ public final class KeptWatch {
         if (error.reason() == ErrorReason.REVISION_IN_FUTURE || (otherRights && dependsOnRights())) {
             watched.forgetPosition();
         }
-        refusals += AS_FRESH_AS_ASKED.contains(error.reason()) ? 1 : 0;
+        boolean offersStale = error.details().metadata().containsKey(STALE_READS) && observer.acceptsUnknownAge();
+        refusals += AS_FRESH_AS_ASKED.contains(error.reason()) || offersStale ? 1 : 0;
         if (StatusMapper.isStranger(failure)) {
             env.nodes().stranger(node);
         } else if (StatusMapper.isNodeInTrouble(error)) {

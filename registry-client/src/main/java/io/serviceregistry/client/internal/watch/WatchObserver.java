@@ -11,6 +11,11 @@ public interface WatchObserver {
     /** Something changed. */
     void changed(WatchStep.Changed step);
 
+    /** Returns true if a state of unknown age cannot replace a newer one here, because nothing from the registry is known yet. */
+    default boolean acceptsUnknownAge() {
+        return false;
+    }
+
     /** The state of the watch changed. */
     void stateChanged(WatchState previous, WatchState current);
 }

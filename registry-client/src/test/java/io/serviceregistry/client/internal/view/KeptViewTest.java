@@ -26,6 +26,8 @@ import io.serviceregistry.client.internal.watch.KeptWatch;
 import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.Seeds;
 import io.serviceregistry.client.testkit.SimWatchStreams;
+import io.serviceregistry.client.testkit.Wire;
+import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -169,6 +171,25 @@ class KeptViewTest {
         follow(9, "i-2");
         assertThat(view.current().source()).isEqualTo(Source.REGISTRY);
         assertThat(ids(view.current().healthy())).containsExactly("i-2");
+    }
+
+    @Test
+    void onlyAViewThatKnowsNothingFallsBackToARestartedSurvivor() {
+        KeptView former = begin(PAYMENTS.withCache(directory));
+        assertThat(readAfterStaleOffers()).isEqualTo(Consistency.CONSISTENCY_LOCAL);
+        follow(7, "i-1");
+        close(former);
+
+        begin(PAYMENTS.withCache(directory));
+        assertThat(readAfterStaleOffers()).isEqualTo(Consistency.CONSISTENCY_LINEARIZABLE);
+    }
+
+    private Consistency readAfterStaleOffers() {
+        for (int i = 0; i < 3; i++) {
+            streams.last().breakOff(Wire.error(Status.Code.UNAVAILABLE, "NOT_READY", Map.of("stale_reads", "true"), 0));
+            scheduler.advance(LONGEST_WAIT);
+        }
+        return streams.last().request().getRead().getConsistency();
     }
 
     @Test

@@ -72,6 +72,7 @@ public final class TargetRoutes implements HttpRoutes {
     }
 
     private static HttpResponse page(ServiceRequestContext ctx, InstancesAnswer answer, Optional<String> endpoint) {
+        answer.from().requireKnown(() -> answer.instances().findAny().isPresent());
         try {
             ResponseBody body = ResponseBody.of(
                     BudgetedResponses.reservation(ctx), out -> TargetGroups.write(answer.instances(), endpoint, out));
