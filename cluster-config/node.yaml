@@ -54,6 +54,9 @@ raft:
   snapshot-entries: 100000      # 100..10000000
   snapshot-size: 64MB           # 1MB..4GB, of log
   snapshot-interval: 10m        # 1s..24h
+  # Also after so many commands: under load one entry holds hundreds, and the renewals of one tick are one command. Such a
+  # snapshot waits for 20 times as long as the previous one took to write, so that a large state is not written all the time.
+  snapshot-commands: 10000      # 100..1000000000
   # The log is a row of files of this size.
   log-segment-size: 16MB        # 2MB..1GB
   # So many entries are kept before the newest snapshot, so that a node that was away for a short while catches up from

@@ -41,6 +41,7 @@ public final class WatchRun {
               history-changes: 5000
             raft:
               snapshot-entries: 10000000
+              snapshot-commands: 1000000000
               snapshot-size: 4GB
               snapshot-interval: 24h
             """;

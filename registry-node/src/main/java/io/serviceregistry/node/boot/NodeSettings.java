@@ -35,6 +35,7 @@ final class NodeSettings {
                 raft.electionTimeoutMax(),
                 raft.requestTimeout(),
                 raft.snapshotEntries(),
+                raft.snapshotCommands(),
                 raft.snapshotBytes(),
                 raft.snapshotInterval(),
                 raft.preservedLogEntries(),

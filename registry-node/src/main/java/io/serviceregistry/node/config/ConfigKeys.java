@@ -56,6 +56,7 @@ final class ConfigKeys {
         keys.put("raft.election-timeout-max", "1000ms");
         keys.put("raft.request-timeout", "2s");
         keys.put("raft.snapshot-entries", "100000");
+        keys.put("raft.snapshot-commands", "10000");
         keys.put("raft.snapshot-size", "64MB");
         keys.put("raft.snapshot-interval", "10m");
         keys.put("raft.log-segment-size", "16MB");

@@ -58,6 +58,7 @@ public final class NodeConfigLoader {
                         values.duration("raft.election-timeout-max"),
                         values.duration("raft.request-timeout"),
                         values.number("raft.snapshot-entries"),
+                        values.number("raft.snapshot-commands"),
                         values.size("raft.snapshot-size"),
                         values.duration("raft.snapshot-interval"),
                         values.size("raft.log-segment-size"),

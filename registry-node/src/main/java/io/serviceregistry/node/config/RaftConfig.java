@@ -8,6 +8,7 @@ import java.time.Duration;
  * @param electionTimeoutMin a follower that hears nothing for this long, or up to the maximum, stands for election
  * @param requestTimeout how long a call between nodes may take
  * @param snapshotEntries a snapshot after so many entries
+ * @param snapshotCommands a snapshot after so many commands; under load one entry holds hundreds
  * @param snapshotBytes a snapshot after so many bytes of entries
  * @param snapshotInterval a snapshot after so much time
  * @param preservedLogEntries kept before a snapshot, so that a node that was away shortly catches up from the log
@@ -17,6 +18,7 @@ public record RaftConfig(
         Duration electionTimeoutMax,
         Duration requestTimeout,
         int snapshotEntries,
+        int snapshotCommands,
         long snapshotBytes,
         Duration snapshotInterval,
         long logSegmentBytes,
@@ -34,6 +36,7 @@ public record RaftConfig(
         }
         Range.check("raft.request-timeout", requestTimeout, "100ms", "1m");
         Range.check("raft.snapshot-entries", snapshotEntries, 100, 10_000_000);
+        Range.check("raft.snapshot-commands", snapshotCommands, 100, 1_000_000_000);
         Range.checkSize("raft.snapshot-size", snapshotBytes, "1MB", "4GB");
         Range.check("raft.snapshot-interval", snapshotInterval, "1s", "24h");
         // An entry of 1 MB must fit; and a segment is what is purged at once.

@@ -35,6 +35,9 @@ final class BackgroundSnapshots {
     /** What a start applies in a moment, a snapshot before the stop is not worth. */
     static final int FEW_ENTRIES = 2_000;
 
+    /** Snapshots that are due by commands alone keep the writer busy for at most one part in this many. */
+    static final int PAUSE_PER_WRITE_TIME = 20;
+
     private final RaftSettings settings;
     private final Clock clock;
     private final Executor writer;
@@ -44,6 +47,7 @@ final class BackgroundSnapshots {
     private @Nullable SnapshotDirectory directory;
     private @Nullable SnapshotInstall install;
     private final AtomicLong entriesSince = new AtomicLong(); // counted by the thread of apply alone
+    private long commandsSince;
     private long bytesSince;
     private long takenAtNanos;
     private @Nullable Path lookedThrough;
@@ -105,14 +109,16 @@ final class BackgroundSnapshots {
         durableTimeMillis.accumulateAndGet(image.timeMillis(), Math::max);
         candidate.drop();
         entriesSince.set(0);
+        commandsSince = 0;
         bytesSince = 0;
         takenAtNanos = clock.monotonicNanos();
         suspended = false;
     }
 
     /** An entry was applied; called on the thread of apply. */
-    void applied(StateImage image, int bytes) {
+    void applied(StateImage image, int commands, int bytes) {
         entriesSince.setRelease(entriesSince.getPlain() + 1);
+        commandsSince += commands;
         bytesSince += bytes;
         int suspensionsBefore = suspensions; // before the flag: a suspension from here on is seen by one or the other
         if (writing || suspended) {
@@ -125,15 +131,17 @@ final class BackgroundSnapshots {
     }
 
     private boolean isDue() {
+        long elapsedNanos = clock.monotonicNanos() - takenAtNanos;
         return (awaitedBeforeStop != null && entriesSince.getPlain() >= FEW_ENTRIES)
                 || entriesSince.getPlain() >= settings.snapshotEntries()
                 || bytesSince >= settings.snapshotLogBytes()
-                || clock.monotonicNanos() - takenAtNanos
-                        >= settings.snapshotInterval().toNanos();
+                || (commandsSince >= settings.snapshotCommands() && elapsedNanos >= PAUSE_PER_WRITE_TIME * writtenInNanos)
+                || elapsedNanos >= settings.snapshotInterval().toNanos();
     }
 
     private void take(StateImage image, int suspensionsBefore) {
         entriesSince.set(0);
+        commandsSince = 0;
         bytesSince = 0;
         takenAtNanos = clock.monotonicNanos();
         writing = true;

@@ -15,6 +15,7 @@ import java.util.List;
  * @param storageDir an own directory for log and snapshots
  * @param electionTimeoutMin a follower that hears nothing for a random time between the two calls an election
  * @param snapshotEntries a snapshot is due after so many entries
+ * @param snapshotCommands a snapshot is due after so many commands, unless the previous one is recent
  * @param snapshotLogBytes a snapshot is due after so many bytes of log
  * @param snapshotInterval a snapshot is due after this time, if anything was applied
  * @param preservedEntries so many entries stay in the log whatever a snapshot covers, for followers that lag
@@ -30,6 +31,7 @@ public record RaftSettings(
         Duration electionTimeoutMax,
         Duration requestTimeout,
         long snapshotEntries,
+        long snapshotCommands,
         long snapshotLogBytes,
         Duration snapshotInterval,
         long preservedEntries,

@@ -233,7 +233,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 entry,
                 own == null ? null : own.results(),
                 isCommitted(logged.getIndex() + 1));
-        snapshots.applied(image, data.size());
+        snapshots.applied(image, entry.commands().size(), data.size());
     }
 
     /** Then it is handed over next, by this thread: here, or to {@link #notifyTermIndexUpdated} ({@code StateMachineUpdater.applyLog}). */

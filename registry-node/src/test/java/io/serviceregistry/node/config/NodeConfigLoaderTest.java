@@ -22,6 +22,7 @@ class NodeConfigLoaderTest {
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(2),
                         100_000,
+                        10_000,
                         64 << 20,
                         Duration.ofMinutes(10),
                         16 << 20,

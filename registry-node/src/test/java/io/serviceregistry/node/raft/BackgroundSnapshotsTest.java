@@ -7,6 +7,7 @@ import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.testkit.LoggedRegistry;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualJudge;
+import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BackgroundSnapshotsTest {
     private static final int THRESHOLD = 100;
+    private static final int COMMANDS = 10_000;
 
     @TempDir
     Path root;
@@ -37,6 +39,7 @@ class BackgroundSnapshotsTest {
     private SnapshotDirectory directory;
     private Path files;
     private long index;
+    private Duration perClockReading = Duration.ZERO;
 
     @BeforeEach
     void start() throws IOException {
@@ -50,12 +53,26 @@ class BackgroundSnapshotsTest {
         BackgroundSnapshots made = new BackgroundSnapshots(
                 settings(entries),
                 ManualJudge.content(),
-                clock,
+                new SlowClock(),
                 writer::add,
                 (kind, what, cause) -> faults.add(kind),
                 this::noteDurable);
         made.start(directory, new SnapshotInstall(root, files, root.resolve("tmp")));
         return made;
+    }
+
+    /** Lets time pass within a write. */
+    private final class SlowClock implements Clock {
+        @Override
+        public long monotonicNanos() {
+            clock.advance(perClockReading);
+            return clock.monotonicNanos();
+        }
+
+        @Override
+        public long wallMillis() {
+            return clock.wallMillis();
+        }
     }
 
     private void noteDurable() {
@@ -71,6 +88,29 @@ class BackgroundSnapshotsTest {
         write();
         assertThat(snapshots.durableIndex()).isEqualTo(THRESHOLD);
         assertThat(latest()).isEqualTo(THRESHOLD);
+    }
+
+    @Test
+    void fewEntriesWithManyCommandsMakeOneDue() {
+        applyBatch(COMMANDS - 1);
+        assertThat(writer).isEmpty();
+        applyBatch(1);
+        write();
+        assertThat(durable).containsExactly(2L);
+    }
+
+    @Test
+    void commandsMakeNoneDueSoonAfterASlowWrite() {
+        applyBatch(COMMANDS);
+        perClockReading = Duration.ofSeconds(1);
+        write();
+        perClockReading = Duration.ZERO;
+
+        applyBatch(100 * COMMANDS);
+        assertThat(writer).isEmpty();
+        clock.advance(Duration.ofSeconds(BackgroundSnapshots.PAUSE_PER_WRITE_TIME));
+        applyBatch(0);
+        assertThat(writer).hasSize(1);
     }
 
     @Test
@@ -209,8 +249,12 @@ class BackgroundSnapshotsTest {
 
     private void apply(int entries) {
         for (int i = 0; i < entries; i++) {
-            snapshots.applied(Snapshots.image(1, ++index), 10);
+            snapshots.applied(Snapshots.image(1, ++index), 1, 10);
         }
+    }
+
+    private void applyBatch(int commands) {
+        snapshots.applied(Snapshots.image(1, ++index), commands, 10);
     }
 
     private void write() {
@@ -251,6 +295,7 @@ class BackgroundSnapshotsTest {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),
                 entries,
+                COMMANDS,
                 1 << 30,
                 Duration.ofHours(1),
                 100,

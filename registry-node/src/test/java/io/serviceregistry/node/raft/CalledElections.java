@@ -52,6 +52,7 @@ public final class CalledElections {
                 NEVER,
                 settings.requestTimeout(),
                 settings.snapshotEntries(),
+                settings.snapshotCommands(),
                 settings.snapshotLogBytes(),
                 settings.snapshotInterval(),
                 settings.preservedEntries(),

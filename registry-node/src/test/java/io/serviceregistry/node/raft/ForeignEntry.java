@@ -40,6 +40,7 @@ public final class ForeignEntry {
                 Duration.ofMillis(300),
                 Duration.ofSeconds(2),
                 100_000,
+                Long.MAX_VALUE,
                 64L << 20,
                 Duration.ofMinutes(10),
                 20_000,

@@ -98,6 +98,7 @@ final class RaftMembers {
                 electionTimeoutMax,
                 Duration.ofSeconds(2),
                 snapshotEntries,
+                Long.MAX_VALUE,
                 64L << 20,
                 Duration.ofMinutes(10),
                 20_000,

@@ -109,6 +109,7 @@ class RatisSafetyTest {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),
                 100_000,
+                Long.MAX_VALUE,
                 64L << 20,
                 Duration.ofMinutes(10),
                 20_000,
