@@ -57,8 +57,8 @@ raft:
   # Also after so many commands: under load one entry holds hundreds, and the renewals of one tick are one command. Such a
   # snapshot waits for 20 times as long as the previous one took to write, so that a large state is not written all the time.
   snapshot-commands: 10000      # 100..1000000000
-  # The log is a row of files of this size.
-  log-segment-size: 16MB        # 2MB..1GB
+  # The log is a sequence of files of this size. The entries of the newest three are cached on the heap.
+  log-segment-size: 4MB         # 2MB..1GB
   # So many entries are kept before the newest snapshot, so that a node that was away for a short while catches up from
   # the log instead of a whole snapshot.
   preserved-log-entries: 20000  # 100..10000000

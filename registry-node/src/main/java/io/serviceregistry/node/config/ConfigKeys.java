@@ -59,7 +59,7 @@ final class ConfigKeys {
         keys.put("raft.snapshot-commands", "10000");
         keys.put("raft.snapshot-size", "64MB");
         keys.put("raft.snapshot-interval", "10m");
-        keys.put("raft.log-segment-size", "16MB");
+        keys.put("raft.log-segment-size", "4MB");
         keys.put("raft.preserved-log-entries", "20000");
         keys.put("disk.slow-after", "1s");
         keys.put("disk.failed-after", "30s");

@@ -49,7 +49,8 @@ final class RatisProperties {
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         Log.setSegmentCacheNumMax(properties, 2);
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("64MB"));
-        Log.setWriteBufferSize(properties, SizeInBytes.valueOf("8MB"));
+        // Direct memory that is resident from the start. Ratis requires room for the largest entry.
+        Log.setWriteBufferSize(properties, SizeInBytes.valueOf(LARGEST_ENTRY.getSize() + RatisSafety.OVERHEAD_BYTES));
         Log.setPurgeUptoSnapshotIndex(properties, true); // a dead peer must not pin the log
         Log.setPurgePreservationLogNum(properties, settings.preservedEntries());
         Log.setPurgeGap(properties, 1); // by files: a gap in entries would keep any number of files of large ones
@@ -83,8 +84,10 @@ final class RatisProperties {
         TimeDuration max = millis(settings.electionTimeoutMax().toMillis());
         Rpc.setTimeoutMin(properties, min);
         Rpc.setTimeoutMax(properties, max);
-        Rpc.setFirstElectionTimeoutMin(properties, min);
-        Rpc.setFirstElectionTimeoutMax(properties, max);
+        // The only member of a cluster has no leader to wait for.
+        double first = settings.members().size() == 1 ? 0.1 : 1;
+        Rpc.setFirstElectionTimeoutMin(properties, min.multiply(first));
+        Rpc.setFirstElectionTimeoutMax(properties, max.multiply(first));
         Rpc.setRequestTimeout(properties, millis(settings.requestTimeout().toMillis()));
         Rpc.setSlownessTimeout(properties, seconds(15));
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, seconds(10));

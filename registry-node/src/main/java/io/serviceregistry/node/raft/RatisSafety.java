@@ -28,7 +28,7 @@ import org.apache.ratis.util.TimeDuration;
  */
 final class RatisSafety {
     /** What Ratis adds around an entry in a message or a record. */
-    private static final long OVERHEAD_BYTES = 64 << 10;
+    static final long OVERHEAD_BYTES = 64 << 10;
 
     private static final TimeDuration A_DAY = TimeDuration.valueOf(1, TimeUnit.DAYS);
     private static final TimeDuration A_MINUTE = TimeDuration.valueOf(1, TimeUnit.MINUTES);

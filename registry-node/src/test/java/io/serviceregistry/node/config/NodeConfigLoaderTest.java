@@ -25,7 +25,7 @@ class NodeConfigLoaderTest {
                         10_000,
                         64 << 20,
                         Duration.ofMinutes(10),
-                        16 << 20,
+                        4 << 20,
                         20_000));
         assertThat(config.lease()).isEqualTo(new LeaseConfig(Duration.ofMillis(50), Duration.ofSeconds(5)));
         assertThat(config.clusterSettings()).isEqualTo(ClusterSettings.DEFAULT);
