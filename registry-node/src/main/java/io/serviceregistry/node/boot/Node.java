@@ -210,7 +210,7 @@ public final class Node {
                 tls::status,
                 auth,
                 clock);
-        this.diary = new ClusterDiary(self::status, this::others, peers, clock);
+        this.diary = new ClusterDiary(self::status, this::others, raft::isInContact, peers, clock);
         ReadConsistency reads =
                 new ReadConsistency(parts.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
         this.gate = new AdmissionControl(self, auth, views, replica.barrier(), parts::atTheGate);

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,11 +24,18 @@ public final class AddressExchange implements Runnable, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AddressExchange.class);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
 
+    /** An address that has received the current entries is called only once in so many rounds. A node that moves calls by itself. */
+    static final int ROUNDS_WITHOUT_NEWS = 10;
+
+    private record Delivery(Map<String, AddressEntry> entries, long round) {}
+
     private final String nodeId;
     private final List<Cluster> sources;
     private final AddressBook book;
     private final AddressCalls others;
     private final Runnable moved;
+    private final Map<Address, Delivery> delivered = new ConcurrentHashMap<>();
+    private long round;
 
     /**
      * Of a node.
@@ -44,7 +52,7 @@ public final class AddressExchange implements Runnable, AutoCloseable {
         this.moved = moved;
     }
 
-    /** Tells all once. Does not block. */
+    /** Runs one round. Does not block. */
     @Override
     public void run() {
         Set<Address> addresses = sources.stream()
@@ -53,9 +61,17 @@ public final class AddressExchange implements Runnable, AutoCloseable {
                 .map(Member::peer)
                 .collect(Collectors.toSet());
         others.keep(addresses);
+        round++;
+        Delivery next = new Delivery(book.entries(), round);
+        delivered.keySet().retainAll(addresses);
+        delivered.values().removeIf(last -> round - last.round() >= ROUNDS_WITHOUT_NEWS || !last.entries().equals(next.entries()));
         for (Address address : addresses) {
-            var unused = others.exchange(address, book.entries().values(), ANSWER_WITHIN)
-                    .thenAccept(this::hear);
+            if (!delivered.containsKey(address)) {
+                var unused = others.exchange(address, next.entries().values(), ANSWER_WITHIN).thenAccept(told -> {
+                    delivered.put(address, next);
+                    hear(told);
+                });
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -89,8 +90,18 @@ final class PromptElection {
         };
     }
 
-    /** One look; to be called many times within the shortest election timeout, by one thread. Does not block. */
-    void look() {
+    /** Watches the leader until {@link #stop}, on the single thread of {@code timer}. */
+    void start(ScheduledExecutorService timer) {
+        Runnable next = () -> {
+            if (!asking.isShutdown()) {
+                look();
+                start(timer);
+            }
+        };
+        var unused = timer.schedule(next, silence.untilNextLook().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void look() {
         RaftPeerId leader = division.getInfo().getLeaderId();
         if (!isFollowing() || leader == null) {
             silence.beginAnew();

@@ -24,6 +24,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -45,7 +47,6 @@ public final class RatisNode implements Electorate {
     /** Damage within the last second before a stop may go unnoticed; one small write per second costs nothing. */
     private static final long MARK_MILLIS = 1_000;
 
-    private static final long LISTEN_MILLIS = 20; // for the leader, of a follower
     private static final long LOOK_MILLIS = 1_000; // at followers, of a leader
 
     static {
@@ -66,6 +67,7 @@ public final class RatisNode implements Electorate {
     private final PromptElection election;
     private final ScheduledExecutorService timer;
     private final RatisRequests requests;
+    private final long electionTimeoutMillis;
     private volatile KnownMembers members;
     private volatile boolean started;
 
@@ -100,6 +102,7 @@ public final class RatisNode implements Electorate {
             EntryReading reading)
             throws IOException {
         this.timer = surroundings.timer();
+        this.electionTimeoutMillis = settings.electionTimeoutMin().toMillis();
         this.snapshotWriter = surroundings.snapshotWriter();
         this.snapshots = new BackgroundSnapshots(
                 settings,
@@ -181,8 +184,7 @@ public final class RatisNode implements Electorate {
         retained.commitToMark();
         var unused = timer.scheduleWithFixedDelay(
                 () -> snapshotWriter.execute(raiseMark), MARK_MILLIS, MARK_MILLIS, TimeUnit.MILLISECONDS);
-        var listening =
-                timer.scheduleWithFixedDelay(election::look, LISTEN_MILLIS, LISTEN_MILLIS, TimeUnit.MILLISECONDS);
+        election.start(timer);
         var looks = timer.scheduleWithFixedDelay(
                 () -> transport().look(division), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -263,6 +265,20 @@ public final class RatisNode implements Electorate {
     /** False once Ratis has given up this member, whatever the reason; it does not come back. */
     public boolean isAlive() {
         return division.getInfo().isAlive();
+    }
+
+    /** Returns whether a member is this node's leader or follower, and has been heard within the election timeout. Does not block. */
+    public boolean isInContact(String nodeId) {
+        if (!division.getInfo().getLifeCycleState().isRunning()) {
+            return false;
+        }
+        RoleInfoProto role = division.getInfo().getRoleInfoProto();
+        List<ServerRpcProto> contacts = role.hasFollowerInfo()
+                ? List.of(role.getFollowerInfo().getLeaderInfo())
+                : role.getLeaderInfo().getFollowerInfoList();
+        return contacts.stream()
+                .anyMatch(contact -> contact.getLastRpcElapsedTimeMs() < electionTimeoutMillis
+                        && contact.getId().getId().toStringUtf8().equals(nodeId));
     }
 
     /** How the member is, for the watchdog. Does not block, whatever Ratis is stuck in. */

@@ -11,13 +11,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * What this node has seen of the cluster since it started: who was lost and came back, who led, what the storm governor held. For people who
  * look when it is over.
  *
- * <p>It looks once a second, asks the other nodes how they are, and notes what has changed. All of it is in memory, the last
+ * <p>It looks once a second, requests the status of the other nodes, and notes what has changed. A node that responds and that Raft
+ * is in contact with is asked only every {@link #TICKS_IN_CONTACT} seconds. All of it is in memory, the last
  * {@link #MAX_EVENTS}: another node, or this one before it was started again, may have seen something else. Thread-safe, never
  * blocks.
  */
@@ -27,6 +29,8 @@ public final class ClusterDiary {
     /** A node that is busy may miss a second. */
     static final int SILENCES = 3;
 
+    static final int TICKS_IN_CONTACT = 10;
+
     private static final Duration ASK_FOR = Duration.ofSeconds(1);
 
     /** Another node as it was when it answered last. */
@@ -35,6 +39,7 @@ public final class ClusterDiary {
         private boolean lost;
         private boolean known;
         private int silences;
+        private int ticksUntilAsked;
         private long uptimeMillis;
         private long silentSinceMillis;
         private long silentSinceRegistryMillis;
@@ -42,6 +47,7 @@ public final class ClusterDiary {
 
     private final Supplier<NodeStatus> self;
     private final Supplier<? extends Collection<String>> others;
+    private final Predicate<String> inContact;
     private final PeerStatuses statuses;
     private final Clock clock;
 
@@ -56,14 +62,17 @@ public final class ClusterDiary {
      * Empty.
      *
      * @param others the ids of the other members
+     * @param inContact whether Raft has just heard from a member
      */
     public ClusterDiary(
             Supplier<NodeStatus> self,
             Supplier<? extends Collection<String>> others,
+            Predicate<String> inContact,
             PeerStatuses statuses,
             Clock clock) {
         this.self = self;
         this.others = others;
+        this.inContact = inContact;
         this.statuses = statuses;
         this.clock = clock;
     }
@@ -128,12 +137,14 @@ public final class ClusterDiary {
     }
 
     private void ask(String nodeId) {
+        boolean heard = inContact.test(nodeId);
         Peer peer;
         synchronized (this) {
             peer = peers.computeIfAbsent(nodeId, id -> new Peer());
-            if (peer.asked) {
+            if (peer.asked || (heard && --peer.ticksUntilAsked > 0)) {
                 return;
             }
+            peer.ticksUntilAsked = 0;
             peer.asked = true;
         }
         long askedAtMillis = clock.wallMillis();
@@ -158,6 +169,7 @@ public final class ClusterDiary {
         peer.known = true;
         peer.lost = false;
         peer.silences = 0;
+        peer.ticksUntilAsked = TICKS_IN_CONTACT;
         peer.uptimeMillis = status.uptimeMillis();
     }
 

@@ -76,6 +76,41 @@ class LeaderSilenceTest {
         assertThat(look()).isFalse();
     }
 
+    @Test
+    void aFollowerSleepsThroughHeartbeats() {
+        int looks = 0;
+        for (long endNanos = heardNanos + Duration.ofSeconds(10).toNanos(); heardNanos < endNanos; looks++) {
+            clock.advance(silence.untilNextLook());
+            long beatNanos = MIN.toNanos() / 2;
+            heardNanos += (clock.monotonicNanos() - heardNanos) / beatNanos * beatNanos;
+            assertThat(look()).isFalse();
+        }
+        assertThat(looks).isLessThan(50);
+    }
+
+    @Test
+    void sleepingDoesNotDelayTheElection() {
+        for (int i = 0; i < SILENCES; i++) {
+            clock.advance(silence.untilNextLook().dividedBy(3));
+            heard(Duration.ZERO);
+            do {
+                clock.advance(silence.untilNextLook());
+            } while (!look());
+            assertThat(Duration.ofNanos(clock.monotonicNanos() - heardNanos)).isBetween(MIN, Duration.ofMillis(625));
+            silence.beginAnew();
+        }
+    }
+
+    @Test
+    void aLeaderThatWasPausedTooGetsTimeForItsNextHeartbeat() {
+        clock.advance(silence.untilNextLook().plusMillis(290));
+        assertThat(look()).isFalse();
+        clock.advance(Duration.ofMillis(90));
+        assertThat(look()).isFalse();
+        clock.advance(Duration.ofMillis(10));
+        assertThat(look()).isTrue();
+    }
+
     /** A heartbeat comes, and a while passes. */
     private void heard(Duration ago) {
         heardNanos = clock.monotonicNanos();

@@ -122,6 +122,7 @@ public final class TestedDoor implements AutoCloseable {
     public final ClusterDiary diary = new ClusterDiary(
             this::status,
             () -> List.of("n2"),
+            nodeId -> false,
             (nodeId, timeout) -> CompletableFuture.failedFuture(new IllegalStateException("away")),
             clock);
     private final Executor backupThreads = task -> new Thread(task, "backup").start();

@@ -8,8 +8,10 @@ import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.tls.TlsStatus;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ class ClusterDiaryTest {
     /** How long each of the others has run; who is not in it does not answer. */
     private final Map<String, Long> uptimes = new HashMap<>(Map.of("n2", 60_000L, "n3", 60_000L));
 
+    private final Set<String> inContact = new HashSet<>();
     private String leader = "n2";
     private long term = 4;
     private List<String> held = List.of();
@@ -27,6 +30,7 @@ class ClusterDiaryTest {
     private final ClusterDiary diary = new ClusterDiary(
             () -> status("n1", 1_000),
             () -> List.of("n2", "n3"),
+            inContact::contains,
             (nodeId, timeout) -> uptimes.containsKey(nodeId)
                     ? CompletableFuture.completedFuture(status(nodeId, uptimes.get(nodeId)))
                     : CompletableFuture.failedFuture(new IllegalStateException("away")),
@@ -67,6 +71,7 @@ class ClusterDiaryTest {
         ClusterDiary first = new ClusterDiary(
                 () -> status("n1", 0),
                 () -> List.of("n2"),
+                nodeId -> false,
                 (nodeId, timeout) -> CompletableFuture.failedFuture(new IllegalStateException("away")),
                 clock);
         for (int i = 0; i < 10; i++) {
@@ -80,6 +85,26 @@ class ClusterDiaryTest {
         uptimes.put("n3", 200L);
         seconds(1);
         assertThat(told()).startsWith("NODE_STARTED n3").hasSize(3);
+    }
+
+    @Test
+    void aNodeThatRaftHearsIsAskedLessOften() {
+        inContact.add("n3");
+        uptimes.put("n3", 200L);
+        seconds(ClusterDiary.TICKS_IN_CONTACT - 1);
+        assertThat(told()).hasSize(2);
+        seconds(1);
+        assertThat(told()).startsWith("NODE_STARTED n3");
+    }
+
+    @Test
+    void aNodeIsAskedAsSoonAsRaftMissesIt() {
+        inContact.add("n3");
+        seconds(2);
+        inContact.remove("n3");
+        uptimes.remove("n3");
+        seconds(ClusterDiary.SILENCES);
+        assertThat(told()).startsWith("NODE_LOST n3");
     }
 
     @Test
