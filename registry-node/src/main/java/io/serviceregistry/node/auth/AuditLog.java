@@ -47,7 +47,11 @@ public final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
     /** In ASCII, so that no text of a user breaks or turns a line. */
-    private static final ObjectWriter JSON = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
+
+    /** A holder, so that the mapper is created by the first line and not at the start. */
+    private static final class Json {
+        static final ObjectWriter WRITER = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
+    }
 
     private record Line(long wallMillis, Identity caller, String what, String outcome, OptionalLong revision) {}
 
@@ -149,7 +153,7 @@ public final class AuditLog {
                 .put("what", line.what())
                 .put("outcome", line.outcome());
         line.revision().ifPresent(revision -> json.put("revision", revision));
-        return JSON.writeValueAsString(json);
+        return Json.WRITER.writeValueAsString(json);
     }
 
     private String why(IOException e) {

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  * Keeps the libraries of an embedded node quiet in the log of the application that it is part of.
  *
  * <p>Logback writes everything from DEBUG up until somebody configures it: in a test without a configuration for good, in one of
- * Spring Boot until the application starts, which a registry is there before. The levels are those of the node's own log, {@code
- * logback-loggers.xml}. A level that the application has set stays; other logging libraries are quiet by themselves.
+ * Spring Boot until the application starts, which a registry is there before. The levels are those of the node's own log, {@link
+ * LogSetup}. A level that the application has set stays; other logging libraries are quiet by themselves.
  */
 final class EmbeddedLog {
 

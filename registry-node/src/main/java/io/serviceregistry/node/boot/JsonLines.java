@@ -9,10 +9,17 @@ import java.util.stream.Collectors;
 
 /**
  * The log as JSON. JSON asks for the controls of ASCII alone to be escaped; other characters end a line or turn its direction too.
- * Logback makes it by its name.
  */
-public final class JsonLines extends JsonEncoder {
+final class JsonLines extends JsonEncoder {
     private static final Pattern UNSEEN = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
+
+    JsonLines() {
+        setWithFormattedMessage(true);
+        setWithMessage(false);
+        setWithArguments(false);
+        setWithContext(false);
+        setWithSequenceNumber(false);
+    }
 
     @Override
     public byte[] encode(ILoggingEvent event) {

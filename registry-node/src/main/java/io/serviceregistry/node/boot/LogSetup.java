@@ -1,21 +1,73 @@
 package io.serviceregistry.node.boot;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.Encoder;
 import io.serviceregistry.node.config.LogConfig;
-import java.util.Locale;
+import java.util.Map;
 import java.util.logging.LogManager;
-import java.util.logging.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Chooses the look of the log. To be called before anything logs: the logging library reads it once. */
+/**
+ * Configures the log, in code: Logback's XML configuration loads 500 classes. The system property {@code logback.configurationFile}
+ * replaces it. To be called before anything logs.
+ */
 final class LogSetup {
+    private static final Map<String, Level> LEVELS = Map.of(
+            Logger.ROOT_LOGGER_NAME,
+            Level.WARN,
+            // Ratis reports a peer that is down many times a second. The node logs what an operator needs to know about
+            // it.
+            "org.apache.ratis",
+            Level.ERROR,
+            "org.apache.ratis.server.impl.LeaderElection",
+            Level.WARN,
+            // Armeria registers its meters once for each server of a process, with a registry that keeps none of them.
+            "io.micrometer.core.instrument.MeterRegistry",
+            Level.ERROR,
+            // A line for each reader that is disconnected.
+            "io.netty.handler.ssl.SslHandler",
+            Level.ERROR,
+            // A stack trace for each oversized request, cancelled call and invalid frame: any caller could fill the
+            // disk.
+            "io.grpc.netty.NettyServerStream",
+            Level.ERROR,
+            "io.grpc.netty.NettyServerHandler",
+            Level.ERROR,
+            "com.linecorp.armeria.internal.common.AbstractHttp2ConnectionHandler",
+            Level.ERROR,
+            "com.linecorp.armeria.internal.common.Http2GoAwayHandler",
+            Level.ERROR);
+
     private LogSetup() {}
 
     static void apply(LogConfig config) {
         LogManager.getLogManager().reset();
-        Logger.getLogger("").addHandler(new JdkLog());
-        System.setProperty("registry.log.level", config.level().name());
-        String format = config.format().name().toLowerCase(Locale.ROOT);
-        if (System.getProperty("logback.configurationFile") == null) {
-            System.setProperty("logback.configurationFile", "logback-" + format + ".xml");
+        java.util.logging.Logger.getLogger("").addHandler(new JdkLog());
+        System.setProperty("registry.log.level", config.level().name()); // for a user's configuration file
+        if (System.getProperty("logback.configurationFile") == null
+                && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            configure(context, config);
         }
+    }
+
+    static void configure(LoggerContext context, LogConfig config) {
+        context.reset();
+        Encoder<ILoggingEvent> encoder = config.format() == LogConfig.Format.JSON ? new JsonLines() : new TextLines();
+        encoder.setContext(context);
+        encoder.start();
+        ConsoleAppender<ILoggingEvent> out = new ConsoleAppender<>();
+        out.setContext(context);
+        out.setName("OUT");
+        out.addFilter(new NotReadyIsNoError());
+        out.setEncoder(encoder);
+        out.start();
+        context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(out);
+        LEVELS.forEach((name, level) -> context.getLogger(name).setLevel(level));
+        context.getLogger("io.serviceregistry")
+                .setLevel(Level.valueOf(config.level().name()));
     }
 }

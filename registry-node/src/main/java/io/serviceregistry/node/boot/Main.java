@@ -72,6 +72,8 @@ public final class Main {
         // Both Nettys, ours and Ratis', would take a stack trace of every 128th buffer. Tests within one JVM still do.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         System.getProperties().putIfAbsent("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "disabled");
+        // Netty would initialize Flight Recorder with the first buffer, which takes 80 ms.
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         FaultHandler faults = new HaltingFaultHandler(kind -> ExitCode.of(kind).number());
         UncaughtExceptions uncaught = new UncaughtExceptions(faults);
         Thread.setDefaultUncaughtExceptionHandler(uncaught);

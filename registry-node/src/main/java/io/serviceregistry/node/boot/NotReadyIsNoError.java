@@ -7,9 +7,9 @@ import ch.qos.logback.core.spi.FilterReply;
 
 /**
  * Leaves out of the log that Ratis refused a message because its member starts or stops. {@code RaftServerImpl.appendEntriesAsync} calls
- * this an error, though every planned restart has it, and the leader sends again. Logback makes the filter by its name.
+ * this an error, though every planned restart has it, and the leader sends again.
  */
-public final class NotReadyIsNoError extends Filter<ILoggingEvent> {
+final class NotReadyIsNoError extends Filter<ILoggingEvent> {
     private static final String RATIS = "org.apache.ratis.";
     private static final String NOT_READY = RATIS + "protocol.exceptions.ServerNotReadyException";
 

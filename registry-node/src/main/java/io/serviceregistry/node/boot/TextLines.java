@@ -1,13 +1,43 @@
 package io.serviceregistry.node.boot;
 
-import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.pattern.RootCauseFirstThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.encoder.EncoderBase;
 import io.serviceregistry.node.config.Quoted;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 
-/** The log as text. An event is one line, its stack trace too: messages of exceptions hold what callers sent. Logback makes it by its name. */
-public final class TextLines extends PatternLayout {
+/** The log as text. An event is one line, its stack trace too: messages of exceptions hold what callers sent. */
+final class TextLines extends EncoderBase<ILoggingEvent> {
+    private final DateTimeFormatter time = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
+            .withZone(ZoneId.systemDefault());
+    private final RootCauseFirstThrowableProxyConverter stackTrace = new RootCauseFirstThrowableProxyConverter();
+
     @Override
-    public String doLayout(ILoggingEvent event) {
-        return Quoted.message(super.doLayout(event).stripTrailing()) + System.lineSeparator();
+    public void start() {
+        stackTrace.setContext(getContext());
+        stackTrace.start();
+        super.start();
+    }
+
+    @Override
+    public byte[] encode(ILoggingEvent event) {
+        String logger = event.getLoggerName();
+        String line = time.format(event.getInstant()) + ' ' + (event.getLevel() + " ").substring(0, 5)
+                + " [" + event.getThreadName() + "] " + logger.substring(logger.lastIndexOf('.') + 1) + ": "
+                + event.getFormattedMessage() + ' ' + stackTrace.convert(event);
+        return (Quoted.message(line.stripTrailing()) + System.lineSeparator()).getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public byte[] headerBytes() {
+        return new byte[0];
+    }
+
+    @Override
+    public byte[] footerBytes() {
+        return new byte[0];
     }
 }

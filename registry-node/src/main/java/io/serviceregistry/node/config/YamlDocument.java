@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import java.io.IOException;
@@ -29,9 +30,12 @@ final class YamlDocument {
     private static final int MAX_DEPTH = 16; // the format has four levels
     private static final Set<String> STANDARD_TAGS = Set.of("str", "int", "float", "bool", "null", "map", "seq");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    private static final YAMLMapper YAML = YAMLMapper.builder()
-            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-            .build();
+    private static final Pattern UNCHANGED_BY_YAML = Pattern.compile("0|[1-9][0-9]*|true|false");
+
+    /** A holder, because a mapper is slow to create and few files need one. */
+    private static final class Converter {
+        static final YAMLMapper MAPPER = new YAMLMapper();
+    }
 
     private final Set<String> convert;
     private final Map<String, Conversion> conversions = new LinkedHashMap<>();
@@ -50,7 +54,9 @@ final class YamlDocument {
      */
     static YamlDocument parse(String yaml, Set<String> convert) {
         YamlDocument document = new YamlDocument(convert);
-        try (YAMLParser parser = YAML.getFactory().createParser(yaml)) {
+        YAMLFactory factory = new YAMLFactory();
+        factory.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+        try (YAMLParser parser = factory.createParser(yaml)) {
             document.read(parser);
             return document;
         } catch (JsonProcessingException e) {
@@ -136,8 +142,13 @@ final class YamlDocument {
     }
 
     private static String converted(YAMLParser parser, String typed) throws IOException {
+        if (parser.hasToken(JsonToken.VALUE_STRING)
+                || (parser.getTypeId() == null
+                        && UNCHANGED_BY_YAML.matcher(typed).matches())) {
+            return typed;
+        }
         try {
-            return YAML.<JsonNode>readTree(parser).asText();
+            return Converter.MAPPER.<JsonNode>readTree(parser).asText();
         } catch (JsonProcessingException e) {
             return typed; // resembles a number but is none, such as .inf
         }

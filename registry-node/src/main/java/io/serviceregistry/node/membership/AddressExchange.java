@@ -64,13 +64,17 @@ public final class AddressExchange implements Runnable, AutoCloseable {
         round++;
         Delivery next = new Delivery(book.entries(), round);
         delivered.keySet().retainAll(addresses);
-        delivered.values().removeIf(last -> round - last.round() >= ROUNDS_WITHOUT_NEWS || !last.entries().equals(next.entries()));
+        delivered
+                .values()
+                .removeIf(last -> round - last.round() >= ROUNDS_WITHOUT_NEWS
+                        || !last.entries().equals(next.entries()));
         for (Address address : addresses) {
             if (!delivered.containsKey(address)) {
-                var unused = others.exchange(address, next.entries().values(), ANSWER_WITHIN).thenAccept(told -> {
-                    delivered.put(address, next);
-                    hear(told);
-                });
+                var unused = others.exchange(address, next.entries().values(), ANSWER_WITHIN)
+                        .thenAccept(told -> {
+                            delivered.put(address, next);
+                            hear(told);
+                        });
             }
         }
     }

@@ -135,7 +135,8 @@ final class BackgroundSnapshots {
         return (awaitedBeforeStop != null && entriesSince.getPlain() >= FEW_ENTRIES)
                 || entriesSince.getPlain() >= settings.snapshotEntries()
                 || bytesSince >= settings.snapshotLogBytes()
-                || (commandsSince >= settings.snapshotCommands() && elapsedNanos >= PAUSE_PER_WRITE_TIME * writtenInNanos)
+                || (commandsSince >= settings.snapshotCommands()
+                        && elapsedNanos >= PAUSE_PER_WRITE_TIME * writtenInNanos)
                 || elapsedNanos >= settings.snapshotInterval().toNanos();
     }
 

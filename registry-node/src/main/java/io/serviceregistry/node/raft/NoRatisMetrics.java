@@ -55,7 +55,8 @@ public final class NoRatisMetrics extends MetricRegistries {
     @Override
     public void enableConsoleReporter(TimeDuration rate) {}
 
-    private record Discarding(MetricRegistryInfo info) implements RatisMetricRegistry, Timekeeper, Timekeeper.Context, LongCounter {
+    private record Discarding(MetricRegistryInfo info)
+            implements RatisMetricRegistry, Timekeeper, Timekeeper.Context, LongCounter {
         @Override
         public MetricRegistryInfo getMetricRegistryInfo() {
             return info;

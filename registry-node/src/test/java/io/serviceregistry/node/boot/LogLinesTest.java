@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
@@ -13,9 +12,10 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.spi.FilterReply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.node.config.NodeConfigLoader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
+import java.util.Map;
 import java.util.function.Function;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.junit.jupiter.api.Test;
@@ -29,6 +29,17 @@ class LogLinesTest {
     };
 
     private static final String SENT = "Zürich \"$1\\" + new String(UNSEEN, 0, UNSEEN.length) + "ERROR forged";
+
+    private static final String CONFIG = """
+            cluster: {id: c, members: [{id: n1, grpc: "127.0.0.1:1", peer: "127.0.0.1:2", raft: "127.0.0.1:3"}]}
+            node: {id: n1, data-dir: data}
+            log:
+              format:\s""";
+
+    @Test
+    void textHasTimeLevelThreadLoggerAndMessage() throws Exception {
+        assertThat(line("text")).containsPattern("^\\d{4}-[-\\d]{5}T[:\\d]{8}\\.\\d{3}\\S+ WARN  \\[.+] ROOT: of Z");
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"text", "json"})
@@ -61,9 +72,8 @@ class LogLinesTest {
     private static Logger root(String format) throws Exception {
         LoggerContext context = new LoggerContext();
         context.setMDCAdapter(new LogbackMDCAdapter());
-        JoranConfigurator files = new JoranConfigurator();
-        files.setContext(context);
-        files.doConfigure(Objects.requireNonNull(LogSetup.class.getResource("/logback-" + format + ".xml")));
+        LogSetup.configure(
+                context, NodeConfigLoader.parse(CONFIG + format, Map.of()).log());
         return context.getLogger("ROOT");
     }
 

@@ -15,9 +15,11 @@ import io.serviceregistry.proto.v1.Admin;
 import io.serviceregistry.proto.v1.Discovery;
 import io.serviceregistry.proto.v1.Registration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The paths of the public API, as the schema's annotations have them. */
 public final class RestRoutes implements HttpRoutes {
@@ -33,6 +35,7 @@ public final class RestRoutes implements HttpRoutes {
     private final String clusterId;
     private final Executor executor;
     private final RandomGenerator random;
+    private @Nullable CompletableFuture<HttpData> openApi;
 
     /**
      * The paths to some services.
@@ -57,16 +60,24 @@ public final class RestRoutes implements HttpRoutes {
     @Override
     public void addTo(ServerBuilder server) {
         Answers answers = new Answers(SERVICES);
-        HttpData openApi = HttpData.ofUtf8(new OpenApi(bindings()).toString());
         server.route()
                 .get("/openapi.json")
-                .build((ctx, request) -> HttpResponse.of(HttpStatus.OK, MediaType.JSON, openApi));
+                .build((ctx, request) -> HttpResponse.of(openApi(ctx.blockingTaskExecutor())
+                        .thenApply(document -> HttpResponse.of(HttpStatus.OK, MediaType.JSON, document))));
         for (Binding binding : bindings()) {
             server.route()
                     .methods(binding.http())
                     .path(pattern(binding.path().shape()))
                     .build(service(binding, answers));
         }
+    }
+
+    /** Built for the first request, off the event loop: it takes a tenth of a second. */
+    private synchronized CompletableFuture<HttpData> openApi(Executor builder) {
+        if (openApi == null) {
+            openApi = CompletableFuture.supplyAsync(() -> HttpData.ofUtf8(new OpenApi(bindings()).toString()), builder);
+        }
+        return openApi;
     }
 
     /** It is known by the name of the method of the schema, whichever door it takes. */
