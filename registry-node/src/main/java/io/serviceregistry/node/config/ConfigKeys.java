@@ -56,9 +56,9 @@ final class ConfigKeys {
         keys.put("raft.election-timeout-max", "1000ms");
         keys.put("raft.request-timeout", "2s");
         keys.put("raft.snapshot-entries", "100000");
-        keys.put("raft.snapshot-commands", "10000");
         keys.put("raft.snapshot-size", "64MB");
         keys.put("raft.snapshot-interval", "10m");
+        keys.put("raft.snapshot-commands", "10000");
         keys.put("raft.log-segment-size", "4MB");
         keys.put("raft.preserved-log-entries", "20000");
         keys.put("disk.slow-after", "1s");

@@ -19,7 +19,7 @@ class AddressBookTest {
     private static final int NODES = 5;
 
     /** A disk: whatever was kept in it last. */
-    private static final class Kept implements AddressStore {
+    static final class Kept implements AddressStore {
         private List<AddressEntry> entries = List.of();
 
         @Override

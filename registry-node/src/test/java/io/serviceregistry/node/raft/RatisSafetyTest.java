@@ -34,7 +34,7 @@ class RatisSafetyTest {
             raft.server.read.option                          | LINEARIZABLE          | LINEARIZABLE        | DEFAULT
             raft.server.read.leader.lease.enabled            | true                  | true                | false
             raft.server.rpc.timeout.max                      | 500ms                 | 500ms               | > raft.server.rpc.timeout.min
-            raft.server.rpc.first-election.timeout.max       | 100ms                 | 100ms               | > raft.server.rpc.first-election.timeout.min
+            raft.server.rpc.first-election.timeout.max       | 10ms                  | 10ms                | > raft.server.rpc.first-election.timeout.min
             raft.server.leaderelection.pre-vote              | false                 | false               | true
             raft.server.leaderelection.member.majority-add   | true                  | true                | false
             raft.server.close.threshold                      | 60s                   | 60s                 | >= 1d

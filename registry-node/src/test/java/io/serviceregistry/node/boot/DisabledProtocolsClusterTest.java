@@ -1,0 +1,34 @@
+package io.serviceregistry.node.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.rpc.GrpcServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DisabledProtocolsClusterTest {
+    @Test
+    void aNodeLoadsNoClassOfADisabledProtocol(@TempDir Path directory) throws Exception {
+        NodeCommand nodes = new NodeCommand(directory);
+        Path loaded = directory.resolve("loaded");
+        ProcessBuilder command =
+                nodes.command(Main.class, "--config", nodes.config("data", "").toString());
+        command.command().add(1, "-Xlog:class+load:file=" + loaded + ":none");
+
+        Process node = command.redirectOutput(nodes.output().toFile()).start();
+        try {
+            nodes.awaitListening(node);
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
+
+        assertThat(Files.readAllLines(loaded))
+                .anyMatch(line -> line.startsWith(GrpcServer.class.getName()))
+                .filteredOn(line -> line.matches(
+                        "(io.serviceregistry.node.(consul|eureka|dns)|com.nimbusds|com.linecorp.armeria.server)\\..*"))
+                .as("Consul, Eureka, DNS, JWT and HTTP are off")
+                .isEmpty();
+    }
+}
