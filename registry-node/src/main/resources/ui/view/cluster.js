@@ -125,6 +125,14 @@ function nodes(members) {
   return el.section(null, el.h2(null, 'Nodes'), table(NODES, sorted('Members', NODES, members).map(member => row(member, commit, missing(members) === 0)), {label: 'Members'}));
 }
 
+function disk(status) {
+  if (status.repairing) {
+    return el.span({class: 'warn-text', title: 'The log was damaged. The node is restoring it from the leader.'}, '▲ repairing');
+  }
+  const slowMillis = Number(status.disk_slow_millis);
+  return slowMillis > 0 ? el.span({class: 'warn-text'}, `▲ slow for ${duration(slowMillis)}`) : 'well';
+}
+
 function row(member, commit, canServe) {
   const {status} = member;
   const base = member.http_address === '' ? null : baseOf(member);
@@ -146,7 +154,7 @@ function row(member, commit, canServe) {
       el.td({class: 'number right minor'}, number(applied)),
       el.td({class: `number right ${behind > FAR_BEHIND ? 'warn-text' : 'dim minor'}`}, number(behind)),
       el.td({title: `digest ${status.state_digest} at log index ${number(applied)}`}, comparison(member.node_id, status)),
-      el.td(null, Number(status.disk_slow_millis) > 0 ? el.span({class: 'warn-text'}, `▲ slow for ${duration(Number(status.disk_slow_millis))}`) : 'well'),
+      el.td(null, disk(status)),
       el.td({class: 'number right minor'}, duration(Number(status.uptime_millis))),
       el.td(null, status.version, el.span({class: 'dim', title: 'feature level: how much of what its nodes understand the cluster uses'}, ` level ${level(status)}`)));
 }

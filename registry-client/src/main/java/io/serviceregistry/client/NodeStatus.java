@@ -25,6 +25,7 @@ import java.util.List;
  * @param supportedFeatureLevel the highest feature level that the node understands, from 1
  * @param tls how it uses TLS
  * @param accessMode whether it asks callers for rights
+ * @param repairing true while the node restores a damaged log from the leader; it is not ready meanwhile
  */
 public record NodeStatus(
         AnswerHeader header,
@@ -45,10 +46,55 @@ public record NodeStatus(
         int featureLevel,
         int supportedFeatureLevel,
         TlsStatus tls,
-        AccessMode accessMode) {
+        AccessMode accessMode,
+        boolean repairing) {
 
     public NodeStatus {
         heldServices = List.copyOf(heldServices);
+    }
+
+    /** Of a node that is not repairing its log. */
+    public NodeStatus(
+            AnswerHeader header,
+            String version,
+            boolean ready,
+            String notReadyReason,
+            long term,
+            long commitIndex,
+            String stateDigest,
+            long instances,
+            long leases,
+            long services,
+            List<String> heldServices,
+            Duration uptime,
+            long snapshotIndex,
+            Duration diskSlow,
+            StateAgreement agreement,
+            int featureLevel,
+            int supportedFeatureLevel,
+            TlsStatus tls,
+            AccessMode accessMode) {
+        this(
+                header,
+                version,
+                ready,
+                notReadyReason,
+                term,
+                commitIndex,
+                stateDigest,
+                instances,
+                leases,
+                services,
+                heldServices,
+                uptime,
+                snapshotIndex,
+                diskSlow,
+                agreement,
+                featureLevel,
+                supportedFeatureLevel,
+                tls,
+                accessMode,
+                false);
     }
 
     /** Of a node that is open. */

@@ -189,7 +189,7 @@ class JsonShapeTest {
                 .hasToString("""
                         {"address":"127.0.0.1:7402","id":"n2","cluster":"local","role":"follower","leader":"n1",\
                         "ready":true,"not_ready_reason":null,"version":"0.1.0","feature_level":1,"supported_feature_level":2,"uptime_millis":75000,"term":3,\
-                        "log_index":41,"commit_index":41,"snapshot_index":0,"disk_slow_millis":0,"revision":9,"digest":"8f0c",\
+                        "log_index":41,"commit_index":41,"snapshot_index":0,"disk_slow_millis":0,"repairing":false,"revision":9,"digest":"8f0c",\
                         "registry_time_millis":120000,"services":1,"instances":2,"leases":2,"held_services":[],\
                         "compared_index":40,"agreed_index":40,"not_compared":[],"divergence":null,\
                         "tls":{"mode":"off","certificate_expires_at":null,"plaintext_beyond_loopback":false},"access":"open"}""");

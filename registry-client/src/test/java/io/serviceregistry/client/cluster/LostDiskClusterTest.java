@@ -8,32 +8,22 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
-import io.serviceregistry.client.NewMember;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.testkit.Member;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.SmallDisk;
-import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The outcomes that docs/runbooks.md has for a log that is damaged, and for a disk that is full. */
+/** The outcome that docs/runbooks.md has for a disk that is full. */
 @LongForm
 class LostDiskClusterTest {
-    private static final int DATA_DIRECTORY = 12;
     private static final int DISK_FAILED = 72;
 
     /** Room for the log as it is preallocated, and some more. */
@@ -73,33 +63,6 @@ class LostDiskClusterTest {
     }
 
     @Test
-    void aFlippedBitInTheLogKeepsANodeFromStartingUntilItIsReplaced() throws IOException {
-        String sick = follower();
-        nodes.kill(sick);
-        try (RandomAccessFile log = newestLog(sick)) {
-            long middle = written(log) / 2;
-            log.seek(middle);
-            int before = log.read();
-            log.seek(middle);
-            log.write(before ^ 1);
-        }
-        refusesToStart(sick);
-        replace(sick);
-    }
-
-    @Test
-    void aTruncatedLogKeepsANodeFromStartingUntilItIsReplaced() throws IOException {
-        String sick = follower();
-        awaitMark(sick);
-        nodes.kill(sick);
-        try (RandomAccessFile log = newestLog(sick)) {
-            log.setLength(written(log) / 2);
-        }
-        refusesToStart(sick);
-        replace(sick);
-    }
-
-    @Test
     void aFullDiskEndsANodeAndTheOthersGoOn() {
         assumeThat(disk).as("root may mount").isPresent();
         String leads = "n2"; // the worst of the three to lose
@@ -120,60 +83,6 @@ class LostDiskClusterTest {
         awaitOneDigest();
     }
 
-    /** A node notes once a second how much of its log it must never lose. */
-    private void awaitMark(String id) throws IOException {
-        Path mark = nodes.dataDirectory(id).resolve("raft.low-water-mark");
-        FileTime before = Files.getLastModifiedTime(mark);
-        register();
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(Files.getLastModifiedTime(mark)).isGreaterThan(before));
-    }
-
-    private void refusesToStart(String sick) {
-        int before = nodes.log(sick).length();
-        nodes.start(sick);
-        assertThat(nodes.awaitExit(sick, PATIENCE)).isEqualTo(DATA_DIRECTORY);
-        assertThat(nodes.log(sick).substring(before)).contains("holds a damaged log");
-        register(); // the others go on
-    }
-
-    /** As the runbook has it. */
-    private void replace(String sick) throws IOException {
-        client.removeMember(sick);
-        Path data = nodes.dataDirectory(sick);
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.sorted(Comparator.reverseOrder())
-                    .filter(file -> !file.equals(data))
-                    .toList()) {
-                Files.delete(file);
-            }
-        }
-        nodes.start(sick);
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
-            Member member = nodes.member(sick);
-            client.addMember(new NewMember(sick, member.grpc(), member.peer(), member.raft(), ""));
-            return true;
-        });
-        awaitReady();
-        awaitOneDigest();
-    }
-
-    private RandomAccessFile newestLog(String id) throws IOException {
-        List<Path> segments = new RaftFiles(nodes.dataDirectory(id)).segments();
-        return new RandomAccessFile(segments.get(segments.size() - 1).toFile(), "rw");
-    }
-
-    /** How far the file is written: the rest is preallocated. */
-    private static long written(RandomAccessFile log) throws IOException {
-        long end = log.length();
-        int last = 0;
-        while (last == 0) {
-            log.seek(--end);
-            last = log.read();
-        }
-        return end + 1;
-    }
-
     private void register() {
         client.register(spec(""));
     }
@@ -186,13 +95,6 @@ class LostDiskClusterTest {
         return InstanceSpec.of(InstanceKey.of("written", "w" + registered++))
                 .withMetadata("note", note)
                 .withLease(LeasePolicy.withoutTtl());
-    }
-
-    private String follower() {
-        String leader = await().atMost(PATIENCE)
-                .until(observer::leader, Optional::isPresent)
-                .orElseThrow();
-        return nodes.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
     }
 
     private void awaitReady() {

@@ -49,7 +49,6 @@ class SnapshotsUnderFireClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private static final int ROUNDS = Integer.getInteger("rounds", 1);
-    private static final int DAMAGED = 12;
     private static final int DISK_FAILED = 72;
 
     /** Well above what 100 preserved entries and one snapshot's worth of log take, and far below what a run writes. */
@@ -237,11 +236,8 @@ class SnapshotsUnderFireClusterTest {
         assertThat(nodes.awaitExit(leader, PATIENCE)).as("the sender notices").isEqualTo(DISK_FAILED);
         awaitReady(victim);
         assertThat(installs(victim)).as("it takes another's").isGreaterThan(installs);
-        List<Path> kept = files(leader).snapshots();
-        assertRefuses(leader, "damaged snapshot", kept.get(0).toString());
-
-        kept.forEach(SnapshotsUnderFireClusterTest::flip);
         restart(leader);
+        assertThat(nodes.log(leader)).contains("The Raft storage is damaged: snapshot.");
     }
 
     private static void flip(Path file) {
@@ -249,26 +245,16 @@ class SnapshotsUnderFireClusterTest {
     }
 
     @Test
-    void aDamagedLogIsRefused() {
+    void aDamagedLogIsRepaired() {
         String victim = follower();
         nodes.kill(victim);
         List<Path> segments = files(victim).segments();
-        for (Path file : List.of(segments.get(0), segments.get(segments.size() - 1))) {
-            long lengthOfTheFirstEntry = 8;
-            RaftFiles.flip(file, lengthOfTheFirstEntry);
-            assertRefuses(victim, "damaged log", file.toString());
-            RaftFiles.flip(file, lengthOfTheFirstEntry);
-        }
-        restart(victim);
-    }
+        long lengthOfTheFirstEntry = 8;
+        RaftFiles.flip(segments.get(segments.size() - 1), lengthOfTheFirstEntry);
 
-    private void assertRefuses(String id, String... words) {
-        nodes.start(id);
-        assertThat(nodes.awaitExit(id, PATIENCE)).as("exit code of " + id).isEqualTo(DAMAGED);
-        String log = nodes.log(id).strip();
-        assertThat(log.substring(log.lastIndexOf('\n') + 1))
-                .startsWith("registry-node: node.data-dir: ")
-                .contains(words);
+        restart(victim);
+
+        assertThat(nodes.log(victim)).contains("The Raft storage is damaged");
     }
 
     /**

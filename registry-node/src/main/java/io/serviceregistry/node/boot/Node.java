@@ -37,6 +37,7 @@ import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.node.peer.PeerGrpcService;
 import io.serviceregistry.node.peer.PeerServer;
 import io.serviceregistry.node.peer.ReplacementGrpcService;
+import io.serviceregistry.node.raft.LogRepair;
 import io.serviceregistry.node.raft.NodeWatch;
 import io.serviceregistry.node.raft.RaftSurroundings;
 import io.serviceregistry.node.raft.RatisNode;
@@ -108,6 +109,7 @@ public final class Node {
     private final DataDirectory directory;
     private final NodeThreads threads;
     private final RatisNode raft;
+    private final LogRepair repair;
     private final DiskWatch diskWatch;
     private final AddressBook book;
     private final Cluster roster;
@@ -185,6 +187,7 @@ public final class Node {
         this.peers = PeerGrpcClient.of(roster, config.node().id(), tls, clock);
         this.replica = new Replica(
                 settings, state, parts.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads);
+        this.repair = new LogRepair(raft, replica.writes(), views, threads.snapshot(), faults);
         this.checks = new ClusterChecks(
                 config,
                 roster,
@@ -262,6 +265,7 @@ public final class Node {
         meters.bindTls(tls, clock);
         meters.bindRooms(rooms);
         meters.bindRaft(raft, views);
+        meters.bindRepairs(directory.repairs(), raft.repairs());
         meters.bindReplica(replica);
         meters.bindChecks(checks.counts());
         meters.bindReads(reads, replica.barrier());
@@ -275,6 +279,11 @@ public final class Node {
         @Override
         public boolean isAlive() {
             return raft.isAlive();
+        }
+
+        @Override
+        public boolean isRepairing() {
+            return raft.isRepairing();
         }
 
         @Override
@@ -429,6 +438,7 @@ public final class Node {
     /** Once a second: how fresh is our view, can we serve, and must we lead? */
     private void lookAround() {
         quarantine.act();
+        repair.tick();
         replica.state().watches().tick();
         self.tick();
         diary.tick();

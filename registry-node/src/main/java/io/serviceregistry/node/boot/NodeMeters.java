@@ -25,6 +25,7 @@ import io.serviceregistry.node.service.AdmissionControl;
 import io.serviceregistry.node.service.NodeStatus;
 import io.serviceregistry.node.service.ReadConsistency;
 import io.serviceregistry.node.service.ReadOptions.Level;
+import io.serviceregistry.node.storage.Repairs;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.node.watch.WatchContent.Resync.Reason;
@@ -65,10 +66,18 @@ final class NodeMeters {
         status.gauge(Metric.AGREED_INDEX, now -> now.agreement().agreedIndex());
         status.gauge(Metric.COMPARED_INDEX, now -> now.agreement().comparedIndex());
         status.gauge(Metric.DIVERGED, now -> flag(now.agreement().divergence().isPresent()));
+        status.gauge(Metric.STORAGE_REPAIRING, now -> flag(now.repairing()));
         status.gauge(Metric.DISK_SLOW, now -> now.diskSlowMillis() / MILLIS);
         status.gauge(Metric.FEATURE_LEVEL, NodeStatus::featureLevel);
         status.gauge(Metric.FEATURE_LEVEL_SUPPORTED, NodeStatus::supportedFeatureLevel);
         status.gauge(Metric.SNAPSHOT_INDEX, NodeStatus::snapshotIndex);
+    }
+
+    void bindRepairs(Repairs ofDirectory, Repairs ofRaft) {
+        for (Repairs.Kind kind : Repairs.Kind.values()) {
+            metrics.counter(
+                    Metric.STORAGE_REPAIRS, () -> ofDirectory.count(kind) + ofRaft.count(kind), "kind", kind.label());
+        }
     }
 
     void bindTls(Tls tls, Clock clock) {

@@ -95,6 +95,17 @@ public final class SnapshotFile {
         }
     }
 
+    /** Returns whether a file matches its checksum, whatever its format version. */
+    public static boolean isIntact(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            requireMinimumSize(channel.size());
+            verifyFooter(channel);
+            return true;
+        } catch (CorruptSnapshotException e) {
+            return false;
+        }
+    }
+
     /** The image that a file holds; otherwise as {@link #readState}. */
     public static StateImage read(Path file, String expectedClusterId) throws IOException {
         return readState(file, expectedClusterId).image();
@@ -117,12 +128,15 @@ public final class SnapshotFile {
         }
     }
 
-    private static void verify(FileChannel channel) throws IOException {
-        long size = channel.size();
+    private static void requireMinimumSize(long size) throws CorruptSnapshotException {
         if (size < HEADER_BYTES + FOOTER_BYTES) {
             throw new CorruptSnapshotException("size: " + size + " (expected: >= " + (HEADER_BYTES + FOOTER_BYTES)
                     + " bytes of header and footer)");
         }
+    }
+
+    private static void verify(FileChannel channel) throws IOException {
+        requireMinimumSize(channel.size());
         ByteBuffer header = read(channel, 0, HEADER_BYTES);
         if (!startsWithMagic(header)) {
             throw new CorruptSnapshotException("it does not start like a snapshot");
@@ -132,6 +146,11 @@ public final class SnapshotFile {
             throw new CorruptSnapshotException("version: " + Integer.toUnsignedString(version) + " (expected: "
                     + VERSION + "; a newer one needs a newer node)");
         }
+        verifyFooter(channel);
+    }
+
+    private static void verifyFooter(FileChannel channel) throws IOException {
+        long size = channel.size();
         ByteBuffer footer = read(channel, size - FOOTER_BYTES, FOOTER_BYTES);
         long length = footer.getLong();
         byte[] digest = new byte[DIGEST_BYTES];

@@ -81,7 +81,8 @@ final class LegacyScalars {
 
     private static boolean ownsDirectory(ConfigValues values) {
         try {
-            Properties owner = NodeProperties.read(values.directory("node.data-dir"));
+            Properties owner =
+                    NodeProperties.in(values.directory("node.data-dir")).read().orElseGet(Properties::new);
             return values.text("cluster.id").equals(owner.getProperty("cluster.id"))
                     && values.text("node.id").equals(owner.getProperty("node.id"));
         } catch (IOException | ConfigException e) {

@@ -1,12 +1,12 @@
 package io.serviceregistry.node.directory;
 
 import io.serviceregistry.node.config.NodeAddresses;
-import io.serviceregistry.node.config.NodeProperties;
 import io.serviceregistry.node.config.Port;
 import io.serviceregistry.node.membership.AddressEntry;
 import io.serviceregistry.node.membership.AddressStore;
+import io.serviceregistry.node.storage.RedundantFile;
+import io.serviceregistry.node.storage.Repairs;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -18,9 +18,10 @@ import org.slf4j.LoggerFactory;
 /** The address book in a data directory, {@code addresses.properties}. */
 public final class AddressFile implements AddressStore {
     private static final Logger LOG = LoggerFactory.getLogger(AddressFile.class);
+    private static final String NAME = "addresses.properties";
     private static final String GENERATION = ".generation";
 
-    private final Path file;
+    private final RedundantFile file;
     private final List<AddressEntry> found;
     private final Executor writer;
 
@@ -29,10 +30,10 @@ public final class AddressFile implements AddressStore {
      *
      * @param writer runs one task at a time, which may block on the disk
      */
-    AddressFile(Path directory, Executor writer) throws IOException {
-        this.file = directory.resolve("addresses.properties");
+    AddressFile(Path directory, Executor writer, Repairs repairs) throws IOException {
+        this.file = new RedundantFile(directory.resolve(NAME), "Where the nodes said that they are. Do not edit.");
         this.writer = writer;
-        this.found = Files.exists(file) ? read(file) : List.of();
+        this.found = parse(file.recover(repairs).orElseGet(Properties::new));
     }
 
     @Override
@@ -55,21 +56,20 @@ public final class AddressFile implements AddressStore {
 
     private void write(Properties properties) {
         try {
-            DurableProperties.write(file, properties, "Where the nodes said that they are. Do not edit.");
+            file.write(properties);
         } catch (IOException e) {
             LOG.warn("Where the other nodes are was not written down: after a restart this node must hear it again", e);
         }
     }
 
-    private static List<AddressEntry> read(Path file) throws IOException {
-        Properties properties = NodeProperties.readFile(file);
+    private static List<AddressEntry> parse(Properties properties) throws IOException {
         try {
             return properties.stringPropertyNames().stream()
                     .filter(key -> key.endsWith(GENERATION))
                     .map(key -> entry(key.substring(0, key.length() - GENERATION.length()), properties))
                     .toList();
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + ": " + e.getMessage() + " (expected: what the node has written)", e);
+            throw new IOException(NAME + ": " + e.getMessage() + " (expected: what the node has written)", e);
         }
     }
 

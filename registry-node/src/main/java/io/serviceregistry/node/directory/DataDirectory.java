@@ -3,6 +3,9 @@ package io.serviceregistry.node.directory;
 import io.serviceregistry.node.config.NodeProperties;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.storage.ChecksummedProperties;
+import io.serviceregistry.node.storage.RedundantFile;
+import io.serviceregistry.node.storage.Repairs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -31,8 +34,10 @@ public final class DataDirectory implements AutoCloseable {
 
     private final Path root;
     private final FileChannel lockChannel;
+    private final Repairs repairs;
 
-    private DataDirectory(Path root, FileChannel lockChannel) {
+    private DataDirectory(Path root, FileChannel lockChannel, Repairs repairs) {
+        this.repairs = repairs;
         this.root = root;
         this.lockChannel = lockChannel;
     }
@@ -72,9 +77,10 @@ public final class DataDirectory implements AutoCloseable {
                 throw refused(root, "is in use by another process");
             }
             prepare.accept(root.toAbsolutePath());
-            claim(root.toAbsolutePath(), clusterId, nodeId);
+            Repairs repairs = new Repairs(root.toAbsolutePath());
+            claim(root.toAbsolutePath(), clusterId, nodeId, repairs);
             content(root).stream().filter(DataDirectory::isData).forEach(OwnerOnly::restrictTree);
-            return new DataDirectory(root.toAbsolutePath(), channel); // Ratis makes no sense of another
+            return new DataDirectory(root.toAbsolutePath(), channel, repairs); // Ratis makes no sense of another
         } catch (IOException e) {
             closeQuietly(channel);
             throw refused(root, "cannot be written: " + e);
@@ -104,7 +110,7 @@ public final class DataDirectory implements AutoCloseable {
                         "is not empty: it holds " + String.join(", ", found)
                                 + " (expected: an empty directory to restore to)");
             }
-            DurableProperties.write(mark, new Properties(), "A restore is under way, or was cut off.");
+            ChecksummedProperties.write(new Properties(), "A restore is under way, or was cut off.", mark);
         }
         for (Path file : content(root)) {
             if (!file.equals(mark)) {
@@ -152,20 +158,21 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void claim(Path root, String clusterId, String nodeId) throws IOException, StartException {
-        Path file = NodeProperties.in(root);
-        if (!Files.exists(file)) {
+    private static void claim(Path root, String clusterId, String nodeId, Repairs repairs)
+            throws IOException, StartException {
+        RedundantFile file = NodeProperties.in(root);
+        Properties found;
+        try {
+            found = file.recover(repairs).orElse(null);
+        } catch (IOException e) {
+            throw unusable(root, e);
+        }
+        if (found == null) {
             if (Files.exists(root.resolve("raft"))) {
                 throw refused(root, "has a log but no node.properties: whose it is cannot be told");
             }
             write(file, clusterId, nodeId);
             return;
-        }
-        Properties found;
-        try {
-            found = NodeProperties.read(root);
-        } catch (IOException e) {
-            throw unusable(root, e);
         }
         require(root, found, "format", FORMAT);
         require(root, found, "cluster.id", clusterId);
@@ -179,12 +186,12 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void write(Path file, String clusterId, String nodeId) throws IOException {
+    private static void write(RedundantFile file, String clusterId, String nodeId) throws IOException {
         Properties properties = new Properties();
         properties.setProperty("format", FORMAT);
         properties.setProperty("cluster.id", clusterId);
         properties.setProperty("node.id", nodeId);
-        DurableProperties.write(file, properties, "Whom this directory belongs to. Written once; do not edit.");
+        file.write(properties);
     }
 
     private static StartException refused(Path root, String why) {
@@ -212,7 +219,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public MembershipFile membership() throws StartException {
         try {
-            return MembershipFile.open(root, Files.exists(raft()));
+            return MembershipFile.open(root, Files.exists(raft()), repairs);
         } catch (IOException e) {
             throw unusable(root, e);
         }
@@ -221,10 +228,15 @@ public final class DataDirectory implements AutoCloseable {
     /** Where the nodes are, as far as the directory knows; written by {@code writer}. */
     public AddressFile addresses(Executor writer) throws StartException {
         try {
-            return new AddressFile(root, writer);
+            return new AddressFile(root, writer, repairs);
         } catch (IOException e) {
             throw unusable(root, e);
         }
+    }
+
+    /** Returns what was repaired in the files outside {@link #raft}. */
+    public Repairs repairs() {
+        return repairs;
     }
 
     /** Where the log and the snapshots are. */

@@ -1,15 +1,16 @@
 package io.serviceregistry.node.directory;
 
-import io.serviceregistry.node.config.NodeProperties;
 import io.serviceregistry.node.membership.MembershipRecord;
 import io.serviceregistry.node.membership.MembershipStore;
 import io.serviceregistry.node.membership.Phase;
+import io.serviceregistry.node.storage.RedundantFile;
+import io.serviceregistry.node.storage.Repairs;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 
@@ -21,19 +22,20 @@ public final class MembershipFile implements MembershipStore {
     private static final String NAME = "membership.properties";
     private static final int INCARNATION_BYTES = 16;
 
-    private final Path file;
+    private final RedundantFile file;
     private volatile MembershipRecord current;
 
-    private MembershipFile(Path file, MembershipRecord current) {
+    private MembershipFile(RedundantFile file, MembershipRecord current) {
         this.file = file;
         this.current = current;
     }
 
     /** Reads the record, or makes one: of a new node, or of one that an earlier version has given a log. */
-    public static MembershipFile open(Path directory, boolean hasLog) throws IOException {
-        Path file = directory.resolve(NAME);
-        if (Files.exists(file)) {
-            return new MembershipFile(file, read(file));
+    public static MembershipFile open(Path directory, boolean hasLog, Repairs repairs) throws IOException {
+        RedundantFile file = in(directory);
+        Optional<Properties> found = file.recover(repairs);
+        if (found.isPresent()) {
+            return new MembershipFile(file, parse(found.get()));
         }
         MembershipRecord fresh = MembershipRecord.fresh(newIncarnation());
         MembershipFile made = new MembershipFile(file, fresh);
@@ -44,7 +46,11 @@ public final class MembershipFile implements MembershipStore {
     /** Makes the record of a directory that was restored to a state of this fingerprint. */
     static void writeRestored(Path directory, String fingerprint) throws IOException {
         MembershipRecord restored = MembershipRecord.restored(newIncarnation(), fingerprint);
-        new MembershipFile(directory.resolve(NAME), restored).write(restored);
+        new MembershipFile(in(directory), restored).write(restored);
+    }
+
+    private static RedundantFile in(Path directory) {
+        return new RedundantFile(directory.resolve(NAME), "The node's part in its cluster. Do not edit.");
     }
 
     private static String newIncarnation() {
@@ -70,12 +76,11 @@ public final class MembershipFile implements MembershipStore {
             properties.setProperty(REPLACING, "true");
         }
         record.founders().forEach((id, incarnation) -> properties.setProperty(FOUNDER + id, incarnation));
-        DurableProperties.write(file, properties, "The node's part in its cluster. Do not edit.");
+        file.write(properties);
         current = record;
     }
 
-    private static MembershipRecord read(Path file) throws IOException {
-        Properties found = NodeProperties.readFile(file);
+    private static MembershipRecord parse(Properties found) throws IOException {
         TreeMap<String, String> founders = new TreeMap<>();
         for (String key : found.stringPropertyNames()) {
             if (key.startsWith(FOUNDER)) {
@@ -91,7 +96,7 @@ public final class MembershipFile implements MembershipStore {
                     found.getProperty(RESTORED, MembershipRecord.NOT_RESTORED),
                     found.containsKey(REPLACING));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + ": phase: " + phase + " (expected: new, founder, joined or removed)", e);
+            throw new IOException(NAME + ": phase: " + phase + " (expected: new, founder, joined or removed)", e);
         }
     }
 }

@@ -41,13 +41,19 @@ public final class StartFailures {
             return new StartException(
                     ExitCode.DATA_DIRECTORY,
                     "node.data-dir: " + config.node().dataDir() + " holds a damaged log: "
-                            + oneLine(String.valueOf(log.getMessage())),
+                            + oneLine(String.valueOf(log.getMessage())) + recovery(config),
                     failure);
         }
         return new StartException(
                 ExitCode.START_FAILED,
                 "the node cannot start: " + oneLine(root(failure).toString()),
                 failure);
+    }
+
+    private static String recovery(NodeConfig config) {
+        return ". If the other members are a majority, move the directory aside, start this node, and run: registryctl"
+                + " members replace " + config.node().id() + ". Otherwise keep the directory and run: registry-node"
+                + " --config FILE --salvage BACKUP";
     }
 
     /** Known by its words only: the native transport throws a class of its own. */

@@ -35,6 +35,7 @@ public final class NodeStatusMapper {
                 .addAllHeldServices(status.heldServices())
                 .setUptimeMillis(status.uptimeMillis())
                 .setSnapshotIndex(status.snapshotIndex())
+                .setRepairing(status.repairing())
                 .setDiskSlowMillis(status.diskSlowMillis())
                 .setFeatureLevel(status.featureLevel())
                 .setSupportedFeatureLevel(status.supportedFeatureLevel())
@@ -80,7 +81,8 @@ public final class NodeStatusMapper {
                 levelOf(status.getFeatureLevel()),
                 levelOf(status.getSupportedFeatureLevel()),
                 TlsStatusMapper.fromSchema(status.getTls()),
-                status.getAccessMode() == AccessMode.ACCESS_MODE_CLOSED);
+                status.getAccessMode() == AccessMode.ACCESS_MODE_CLOSED,
+                status.getRepairing());
     }
 
     public static AccessMode accessMode(boolean closed) {

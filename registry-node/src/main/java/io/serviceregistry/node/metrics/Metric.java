@@ -47,6 +47,9 @@ public enum Metric {
     ANONYMOUS_CALLS("registry.anonymous.calls", Kind.COUNTER, "Calls with neither a token nor a certificate"),
     AUDIT_LOST("registry.audit.lost.lines", Kind.COUNTER, "Lines of the audit log that could not be written"),
 
+    STORAGE_REPAIRING(
+            "registry.storage.repairing", Kind.GAUGE, "1 while the node restores a damaged log from the leader"),
+    STORAGE_REPAIRS("registry.storage.repairs", Kind.COUNTER, "Repairs of the data directory at the node's start"),
     DISK_SLOW("registry.disk.slow", Kind.SECONDS, "For how long the disk has been slow; 0 while it is not"),
     SNAPSHOT_INDEX(
             "registry.snapshot.index", Kind.GAUGE, "The log index of the newest durable snapshot; 0 without one"),

@@ -3,11 +3,7 @@ package io.serviceregistry.node.raft;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The log on the disk is not what this node wrote: an entry is damaged, files are missing, or less is there than this node
- * has already relied on. The node must not start on it: it could vote for a leader without entries that it had
- * acknowledged.
- */
+/** The Raft files are damaged, and the node cannot repair them safely by itself. The message says what is wrong, and where. */
 public final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1;
 

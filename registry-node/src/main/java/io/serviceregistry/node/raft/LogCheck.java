@@ -1,75 +1,176 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.codec.SnapshotFile;
 import io.serviceregistry.node.raft.LogSegments.Segment;
 import io.serviceregistry.node.raft.LowWaterMark.Mark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import org.apache.ratis.util.SizeInBytes;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a node's whole log before Ratis does, and says whether it may start on it: every file whole, none missing, and
- * together with the newest snapshot no less than the {@link LowWaterMark}.
+ * Reads the log and the newest snapshot before Ratis does, and determines which part of them is usable. Changes nothing;
+ * {@link StorageRecovery} acts on the result.
  *
- * <p>Ratis checks the checksum of each entry, and that is used here. It does not notice when the last entries are gone, nor
- * when the log begins behind the snapshot. And it deletes the files of a purge from the newest to the oldest, after an
- * install those that the snapshot has overtaken: a node that stops in between has a gap, or a log that ends before its
- * snapshot. Files that a snapshot covers and that are in the way so are deleted here.
+ * <p>Ratis does not notice that the last entries are gone, nor that the log begins after the snapshot. It also deletes purged segments
+ * from the newest to the oldest, so a crash can leave a harmless gap below the snapshot.
  */
 final class LogCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(LogCheck.class);
+    /** The position before the first entry. */
+    private static final TermIndex NOTHING = TermIndex.valueOf(0, -1);
 
-    private final Path directory;
-    private final SizeInBytes largestEntry;
+    private final List<String> problems = new ArrayList<>();
+    private final List<Path> unusable = new ArrayList<>();
+    private final List<Path> obsolete = new ArrayList<>();
+    private final List<SegmentScan> usable = new ArrayList<>();
+    private TermIndex snapshot = NOTHING;
+    private TermIndex end = NOTHING;
+    private @Nullable TermIndex formerEnd = NOTHING;
 
-    /** A log in files. */
-    LogCheck(Path directory, SizeInBytes largestEntry) {
-        this.directory = directory;
-        this.largestEntry = largestEntry;
-    }
+    private LogCheck() {}
 
     /**
-     * Returns if the log may be used.
+     * Checks the files of a Raft group.
      *
-     * @param snapshotIndex of the newest snapshot; -1 without one
-     * @param term the term that the node remembers
-     * @throws DamagedLogException if it may not
+     * @param term the node's current term
+     * @param committed the {@link LowWaterMark}
+     * @param acknowledged the {@link AcknowledgedMark}
      */
-    void check(long snapshotIndex, long term, Mark mark) throws IOException {
-        if (term < mark.term()) {
-            throw new DamagedLogException(directory + " remembers term " + term + ", but this node was in term "
-                    + mark.term() + " before: it is damaged or an older copy");
+    static LogCheck of(Path group, long term, Mark committed, Mark acknowledged) throws IOException {
+        LogCheck check = new LogCheck();
+        check.readSnapshots(group.resolve("sm"));
+        check.readSegments(LogSegments.in(group.resolve("current")), term);
+        // Entries of a later leader rightly replace acknowledged entries that were not committed.
+        long acknowledgedIndex = check.end.getTerm() > acknowledged.term() ? -1 : acknowledged.index();
+        check.requireUpTo(Math.max(committed.index(), acknowledgedIndex));
+        return check;
+    }
+
+    private void readSnapshots(Path directory) throws IOException {
+        List<Path> newestFirst = Files.isDirectory(directory) ? SnapshotDirectory.files(directory) : List.of();
+        if (!newestFirst.isEmpty()) {
+            formerEnd = SnapshotDirectory.position(newestFirst.get(0));
         }
-        List<Segment> found = LogSegments.in(directory);
-        List<Segment> segments = LogSegments.withoutPurged(found, snapshotIndex);
-        delete(found.subList(0, found.size() - segments.size()));
-        if (!segments.isEmpty() && segments.get(0).first() > snapshotIndex + 1) {
-            throw new DamagedLogException(
-                    directory + " begins at " + segments.get(0).first() + ", but the newest snapshot ends at "
-                            + snapshotIndex + ": a snapshot is missing");
-        }
-        long lastInLog = -1;
-        for (Segment segment : segments) {
-            lastInLog = LogSegments.read(segment, largestEntry, entry -> {});
-        }
-        long last = Math.max(lastInLog, snapshotIndex);
-        if (last < mark.index()) {
-            throw new DamagedLogException(directory + " ends at " + last + ", but this node held all up to "
-                    + mark.index() + " before: entries are missing, or it is an older copy");
-        }
-        if (lastInLog < snapshotIndex) {
-            delete(segments);
+        for (Path file : newestFirst) {
+            if (SnapshotFile.isIntact(file)) {
+                snapshot = SnapshotDirectory.position(file);
+                end = snapshot;
+                return;
+            }
+            problems.add(file.getFileName() + " is damaged");
+            unusable.add(file);
         }
     }
 
-    /** The oldest first: what is left at any time has no new gap. */
-    private static void delete(List<Segment> covered) throws IOException {
-        for (Segment segment : covered) {
-            LOG.info("Deletes {}, which the newest snapshot covers", segment.file());
-            Files.deleteIfExists(segment.file());
+    private void readSegments(List<Segment> segments, long term) throws IOException {
+        SegmentScan previous = null;
+        boolean isReachable = true;
+        for (Segment segment : segments) {
+            SegmentScan scan = SegmentScan.of(segment);
+            boolean follows = previous != null
+                    && previous.isIntact()
+                    && !previous.segment().open()
+                    && segment.first() == previous.lastIndex() + 1;
+            if (!follows && segment.first() <= snapshot.getIndex() + 1) {
+                dropUsable();
+            } else if (!follows && isReachable) {
+                isReachable = false;
+                if (previous == null || previous.isIntact()) {
+                    problems.add("the entries before " + segment.file().getFileName() + " are missing");
+                }
+            }
+            if (isReachable) {
+                usable.add(scan);
+            } else {
+                unusable.add(segment.file());
+            }
+            if (!scan.isIntact()) {
+                problems.add(describe(scan));
+            }
+            previous = scan;
         }
+        if (!usable.isEmpty() && usable.get(usable.size() - 1).lastIndex() < snapshot.getIndex()) {
+            dropUsable();
+        }
+        for (SegmentScan scan : usable) {
+            TermIndex last = scan.last();
+            end = last != null && last.getIndex() > end.getIndex() ? last : end;
+        }
+        if (previous != null) {
+            TermIndex ofLog = previous.formerEnd(term);
+            formerEnd =
+                    ofLog == null || formerEnd == null || ofLog.getIndex() > formerEnd.getIndex() ? ofLog : formerEnd;
+        }
+    }
+
+    /** The snapshot covers the segments so far, and Ratis cannot continue from them. */
+    private void dropUsable() {
+        usable.forEach(scan ->
+                (scan.isIntact() ? obsolete : unusable).add(scan.segment().file()));
+        usable.clear();
+    }
+
+    private void requireUpTo(long index) {
+        if (formerEnd != null && formerEnd.getIndex() < index) {
+            problems.add("the log ends at entry " + end.getIndex() + ", but this node had stored entry " + index);
+            formerEnd = null;
+        }
+    }
+
+    private static String describe(SegmentScan scan) {
+        boolean isTorn = scan.segment().open() && scan.tail().kind() == SegmentTail.Kind.TORN;
+        return scan.segment().file().getFileName() + (isTorn ? " is incomplete" : " is damaged") + " after entry "
+                + scan.lastIndex();
+    }
+
+    /** Returns what is wrong, for an operator; empty if nothing is. */
+    List<String> problems() {
+        return List.copyOf(problems);
+    }
+
+    /** Returns the files that are damaged, or that follow a gap. Snapshots come first, then segments from the oldest on. */
+    List<Path> unusable() {
+        return List.copyOf(unusable);
+    }
+
+    /** Returns the intact segments that the snapshot covers and that must be deleted, the oldest first. */
+    List<Path> obsolete() {
+        return List.copyOf(obsolete);
+    }
+
+    /** Returns the last usable segment if only its first part is intact, and null otherwise. */
+    @Nullable
+    SegmentScan toTruncate() {
+        SegmentScan last = usable.isEmpty() ? null : usable.get(usable.size() - 1);
+        return last == null || last.isIntact() ? null : last;
+    }
+
+    /** Returns the last entry that the usable files hold. */
+    TermIndex end() {
+        return end;
+    }
+
+    /** Returns whether the usable files may lack an entry that this node has acknowledged. */
+    boolean losesEntries() {
+        return formerEnd == null || formerEnd.getIndex() > end.getIndex();
+    }
+
+    /** Returns a position that the log did not exceed before the damage, or null if that cannot be told. */
+    @Nullable
+    TermIndex formerEnd() {
+        return formerEnd;
+    }
+
+    /** Returns whether the only problem is an unacknowledged write that a power cut interrupted. */
+    boolean isTornWrite() {
+        SegmentScan last = toTruncate();
+        return problems.size() == 1
+                && !losesEntries()
+                && last != null
+                && last.segment().open()
+                && last.tail().kind() == SegmentTail.Kind.TORN;
     }
 }

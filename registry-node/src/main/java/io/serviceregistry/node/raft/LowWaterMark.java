@@ -42,7 +42,7 @@ final class LowWaterMark {
 
     private static final long MAGIC = 0x89_52_45_47_4C_4F_57_4DL; // "REGLOWM" behind a byte that no text has
     private static final int RECORD_BYTES = 3 * Long.BYTES + Integer.BYTES;
-    private static final int COPY_BYTES = 512; // a sector: the two copies are never part of one write
+    static final int COPY_BYTES = 512; // a sector: the two copies are never part of one write
 
     private final Path file;
     private Mark mark;
@@ -61,7 +61,7 @@ final class LowWaterMark {
      */
     static LowWaterMark open(Path file) throws IOException {
         if (Files.notExists(file)) {
-            create(file);
+            create(file, Mark.NONE);
         }
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         Optional<Mark> first = copy(bytes, 0);
@@ -73,10 +73,22 @@ final class LowWaterMark {
         return new LowWaterMark(file, mark, first.filter(mark::equals).isPresent() ? 1 : 0);
     }
 
-    private static void create(Path file) throws IOException {
+    /** Returns empty if the file is missing or has no intact copy. Changes nothing. */
+    static Optional<Mark> read(Path file) throws IOException {
+        return copies(file).max(Comparator.naturalOrder());
+    }
+
+    /** Returns the intact copies in a file of this format; none if it is missing. */
+    static Stream<Mark> copies(Path file) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
+        return Stream.concat(copy(bytes, 0).stream(), copy(bytes, 1).stream());
+    }
+
+    /** Replaces the file atomically by one with this mark in both copies. */
+    static void create(Path file, Mark mark) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
         ByteBuffer both = ByteBuffer.allocate(COPY_BYTES + RECORD_BYTES);
-        both.put(record(Mark.NONE)).position(COPY_BYTES).put(record(Mark.NONE)).flip();
+        both.put(record(mark)).position(COPY_BYTES).put(record(mark)).flip();
         write(unfinished, both, 0);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         StoredFiles.forceDirectoryOf(file);
@@ -97,7 +109,7 @@ final class LowWaterMark {
         }
     }
 
-    private static ByteBuffer record(Mark mark) {
+    static ByteBuffer record(Mark mark) {
         ByteBuffer record = ByteBuffer.allocate(RECORD_BYTES);
         record.putLong(MAGIC).putLong(mark.term()).putLong(mark.index());
         return record.putInt(checksum(record, 0)).flip();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -44,17 +45,20 @@ final class NamedMembers implements GrpcServices {
     private final ReplicationProgress progress = new ReplicationProgress();
     private final SilentMembers silent;
     private final ElectionRounds rounds;
+    private final BooleanSupplier isFenced;
 
     NamedMembers(
             GrpcServicesImpl ratis,
             MemberNames names,
             @Nullable SslContext tls,
             ElectionRounds rounds,
+            BooleanSupplier isFenced,
             Clock clock,
             Duration requestTimeout,
             Duration electionTimeout) {
         this.ratis = ratis;
         this.rounds = rounds;
+        this.isFenced = isFenced;
         this.names = names;
         this.tls = tls;
         this.silent = new SilentMembers(clock, requestTimeout, electionTimeout, this::hangUp);
@@ -159,6 +163,9 @@ final class NamedMembers implements GrpcServices {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        if (isFenced.getAsBoolean()) {
+            throw new IOException("a node asks for no votes while it is repairing its log");
+        }
         if (!rounds.allow(request)) {
             throw new IOException("no votes are asked for twice without a pre-vote");
         }

@@ -4,6 +4,7 @@ import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.tls.Tls;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -25,17 +26,19 @@ import org.apache.ratis.util.TimeDuration;
 public final class NodeRpc implements RpcType {
     private static final String NAMES = "service-registry.member-names";
     private static final String CLOCK = "service-registry.clock";
+    private static final String FENCED = "service-registry.fenced";
     private static final String TLS = "service-registry.tls";
 
     /** For Ratis. */
     public NodeRpc() {}
 
     /** What Ratis passes on to the transport: how to find and dial members, and for how long they have been silent. */
-    static Parameters parameters(MemberNames names, Tls tls, Clock clock) {
+    static Parameters parameters(MemberNames names, Tls tls, Clock clock, BooleanSupplier isFenced) {
         Parameters parameters = new Parameters();
         parameters.put(NAMES, names, MemberNames.class);
         parameters.put(CLOCK, clock, Clock.class);
         parameters.put(TLS, tls, Tls.class);
+        parameters.put(FENCED, isFenced, BooleanSupplier.class);
         return parameters;
     }
 
@@ -53,6 +56,7 @@ public final class NodeRpc implements RpcType {
         private final MemberNames names;
         private final Clock clock;
         private final Tls tls;
+        private final BooleanSupplier isFenced;
         private final GrpcServices.Customizer customizer;
 
         Factory(Parameters parameters) {
@@ -60,6 +64,7 @@ public final class NodeRpc implements RpcType {
             this.names = parameters.get(NAMES, MemberNames.class);
             this.clock = parameters.get(CLOCK, Clock.class);
             this.tls = parameters.get(TLS, Tls.class);
+            this.isFenced = parameters.get(FENCED, BooleanSupplier.class);
             this.customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
         }
 
@@ -75,6 +80,7 @@ public final class NodeRpc implements RpcType {
                     names,
                     toNodes,
                     new ElectionRounds(server),
+                    isFenced,
                     clock,
                     duration(Rpc.requestTimeout(server.getProperties())),
                     duration(Rpc.timeoutMax(server.getProperties())));

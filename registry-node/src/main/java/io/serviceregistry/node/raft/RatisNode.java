@@ -6,6 +6,7 @@ import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.Electorate;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.StoredEntries;
+import io.serviceregistry.node.storage.Repairs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ public final class RatisNode implements Electorate {
     /** Ratis keeps three snapshots and purges whole segments: a moment after the snapshot, and once more when it was busy. */
     private static final long[] PURGE_AFTER_MILLIS = {1_000, 10_000};
 
-    /** Damage within the last second before a stop may go unnoticed; one small write per second costs nothing. */
+    /** One small fsync per second. {@link AcknowledgedMark} covers the time in between. */
     private static final long MARK_MILLIS = 1_000;
 
     private static final long LOOK_MILLIS = 1_000; // at followers, of a leader
@@ -58,6 +59,8 @@ public final class RatisNode implements Electorate {
     private final RaftServer.Division division;
     private final BackgroundSnapshots snapshots;
     private final MarkRaiser raiseMark;
+    private final VotingFence fence;
+    private final Repairs repairs;
     private final RetainedLog retained;
     private final Executor snapshotWriter;
     private final RatisReplicator replicator;
@@ -111,22 +114,25 @@ public final class RatisNode implements Electorate {
                 snapshotWriter,
                 surroundings.faults(),
                 this::purgeLog);
-        LowWaterMark lowWater = LowWaterMark.open(lowWaterFile(settings.storageDir()));
+        StorageRecovery recovered =
+                StorageRecovery.run(settings.storageDir(), settings.clusterId(), firstVoters.size());
+        LowWaterMark lowWater = recovered.lowWater();
+        this.fence = recovered.fence();
+        this.repairs = recovered.repairs();
         TermOrderGuard order = TermOrderGuard.among(interceptors);
         RaftGroupId groupId = RaftGroupId.valueOf(groupUuid(settings.clusterId()));
-        ConfigurationFile configurationFile = new ConfigurationFile(
-                settings.storageDir().resolve(groupId.getUuid().toString()));
-        configurationFile.recover();
-        RatisStateMachine stateMachine = new RatisStateMachine(
-                settings.clusterId(), surroundings, snapshots, lowWater, configurationFile, reading, order);
+        RatisStateMachine stateMachine =
+                new RatisStateMachine(settings.clusterId(), surroundings, snapshots, recovered, reading, order);
         this.names = new MemberNames(surroundings.movedTo());
-        Parameters parameters = NodeRpc.parameters(names, surroundings.tls(), surroundings.clock());
+        Parameters parameters = NodeRpc.parameters(names, surroundings.tls(), surroundings.clock(), fence::isActive);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             builder.intercept(new DuplicateAppendGuard(this::division));
             builder.intercept(new UnforcedEntries(() -> division().getRaftLog()));
+            builder.intercept(recovered.acknowledged());
+            builder.intercept(fence);
             builder.intercept(new CommitIndexGuard());
             builder.intercept(new SnapshotConfigurationGuard(
-                    () -> consensus().commitIndex(), configurationFile, surroundings.faults()));
+                    () -> consensus().commitIndex(), recovered.configuration(), surroundings.faults()));
             builder.intercept(new LateChunks(() -> division().getInfo().getCurrentTerm()));
             interceptors.forEach(builder::intercept);
             return RaftTls.secure(RaftPort.limit(builder, surroundings.room()), surroundings.tls());
@@ -150,7 +156,13 @@ public final class RatisNode implements Electorate {
         this.disk = new RatisDisk(this, division, stateMachine);
         this.candidacy = new Candidacy(requests::pauseElections, timer);
         this.election = new PromptElection(
-                server, division, settings, order, surroundings.clock(), new SplittableRandom(), candidacy::stands);
+                server,
+                division,
+                settings,
+                order,
+                surroundings.clock(),
+                new SplittableRandom(),
+                () -> candidacy.stands() && !fence.isActive());
     }
 
     /** What stands before Ratis' handlers on every node. */
@@ -195,7 +207,7 @@ public final class RatisNode implements Electorate {
 
     /** Beside the log and not in it: it must still be there when the log is gone. */
     static Path lowWaterFile(Path storageDir) {
-        return storageDir.resolveSibling(storageDir.getFileName() + ".low-water-mark");
+        return StorageRecovery.beside(storageDir, "low-water-mark");
     }
 
     /** Ratis' side of it, for tests that reach around the ports. */
@@ -230,6 +242,21 @@ public final class RatisNode implements Electorate {
         } else {
             candidacy.object();
         }
+    }
+
+    /** Returns whether the log may lack entries that this node has acknowledged. */
+    public boolean isRepairing() {
+        return fence.isActive();
+    }
+
+    /** For {@link LogRepair}, and for tests that plant a bug. Blocks on the disk. */
+    void liftFence() throws IOException {
+        fence.lift();
+    }
+
+    /** Returns what was repaired in the Raft files at the start. */
+    public Repairs repairs() {
+        return repairs;
     }
 
     /** The index of the newest durable snapshot; 0 without one. */

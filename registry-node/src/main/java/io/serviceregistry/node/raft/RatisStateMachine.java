@@ -23,9 +23,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -51,7 +49,8 @@ final class RatisStateMachine extends BaseStateMachine {
     private final BackgroundSnapshots snapshots;
     private final SnapshotPreload preload;
     private final FaultHandler faults;
-    private final LowWaterMark lowWater;
+    private final AcknowledgedMark acknowledged;
+    private final VotingFence fence;
     private final ConfigurationFile configurationFile;
     private @Nullable SnapshotInstall install;
     private final EntryReading reading;
@@ -66,16 +65,16 @@ final class RatisStateMachine extends BaseStateMachine {
             String clusterId,
             RaftSurroundings surroundings,
             BackgroundSnapshots snapshots,
-            LowWaterMark lowWater,
-            ConfigurationFile configurationFile,
+            StorageRecovery recovered,
             EntryReading reading,
             TermOrderGuard order) {
         this.clusterId = clusterId;
         this.applier = surroundings.applier();
         this.preload = surroundings.preload();
         this.snapshots = snapshots;
-        this.lowWater = lowWater;
-        this.configurationFile = configurationFile;
+        this.acknowledged = recovered.acknowledged();
+        this.fence = recovered.fence();
+        this.configurationFile = recovered.configuration();
         this.faults = surroundings.faults();
         this.storage = new SnapshotDirectory(snapshots::sending);
         this.reading = reading;
@@ -97,25 +96,22 @@ final class RatisStateMachine extends BaseStateMachine {
 
     private void open(RaftServer server, RaftServer.Division division, RaftStorage raftStorage) throws IOException {
         StoredFiles.makeDurable(raftStorage);
-        votes = VoteFile.install(
-                raftStorage, server.getId(), () -> order.awaitEntries(new Campaign(division)::isOn), faults);
-        RaftStorageDirectory directory = raftStorage.getStorageDir();
-        SnapshotInstall ours = new SnapshotInstall(
-                directory.getRoot().toPath(),
-                directory.getStateMachineDir().toPath(),
-                directory.getTmpDir().toPath());
-        ours.recover();
+        votes = VoteFile.install(raftStorage, server.getId(), () -> beforeOwnVote(division), faults);
+        SnapshotInstall ours =
+                SnapshotInstall.in(raftStorage.getStorageDir().getRoot().toPath());
         install = ours;
         storage.init(raftStorage);
         snapshots.start(storage, ours);
         load();
-        new LogCheck(
-                        directory.getCurrentDir().toPath(),
-                        RaftServerConfigKeys.Log.Appender.bufferByteLimit(server.getProperties()))
-                .check(
-                        snapshots.durableIndex(),
-                        raftStorage.getMetadataFile().getMetadata().getTerm(),
-                        lowWater.mark());
+    }
+
+    /** A fenced node fails its pre-vote, unless it replays an old configuration in which it was the only voter. */
+    private boolean beforeOwnVote(RaftServer.Division division) {
+        if (fence.isActive()) {
+            faults.onFault(FaultKind.BROKEN_INVARIANT, "became a candidate while it is repairing its log", null);
+            return false;
+        }
+        return order.awaitEntries(new Campaign(division)::isOn);
     }
 
     /**
@@ -162,7 +158,7 @@ final class RatisStateMachine extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> {}, IOException.class);
     }
 
-    /** Starts from the newest snapshot. A damaged one stops the node: dropping it could drop acknowledged writes. */
+    /** Starts from the newest snapshot. {@link StorageRecovery} has removed damaged ones. */
     private void load() throws IOException {
         SnapshotInfo latest = storage.getLatestSnapshot();
         if (latest == null) {
@@ -227,6 +223,7 @@ final class RatisStateMachine extends BaseStateMachine {
         Entry entry = reading.read(
                 logged.getTerm(), entries.read(data.asReadOnlyByteBuffer(), own == null ? null : own.entry()));
         updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
+        acknowledged.raise(logged.getTerm(), logged.getIndex());
         StateImage image = applier.apply(
                 logged.getTerm(),
                 logged.getIndex(),

@@ -6,16 +6,12 @@ import io.serviceregistry.node.raft.LowWaterMark.Mark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
-import java.util.Properties;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
@@ -40,28 +36,13 @@ public final class RestoredStorage {
         Path snapshots = Files.createDirectories(group.resolve("sm"));
         Path snapshot = snapshots.resolve(SnapshotDirectory.name(TermIndex.valueOf(term, image.logIndex())));
         SnapshotFile.write(snapshot, image, clusterId);
-        writeTerm(current.resolve("raft-meta"), term);
+        VoteFile.write(current, term, "");
         LowWaterMark.open(RatisNode.lowWaterFile(storageDir)).raise(new Mark(term, image.logIndex()));
         for (Path directory : new Path[] {snapshots, current, group, storageDir}) {
             StoredFiles.force(directory);
         }
         StoredFiles.forceDirectoryOf(storageDir);
         return fingerprint(snapshot);
-    }
-
-    private static void writeTerm(Path file, long term) throws IOException {
-        Properties properties = new Properties();
-        properties.setProperty("term", Long.toString(term));
-        properties.setProperty("votedFor", "");
-        StringWriter text = new StringWriter();
-        properties.store(text, "");
-        Files.writeString(
-                file,
-                text.toString(),
-                StandardCharsets.UTF_8,
-                StandardOpenOption.CREATE_NEW,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.SYNC);
     }
 
     private static String fingerprint(Path file) throws IOException {

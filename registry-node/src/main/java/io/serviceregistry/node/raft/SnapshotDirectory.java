@@ -125,6 +125,15 @@ final class SnapshotDirectory implements StateMachineStorage {
         }
     }
 
+    /** Returns the term and index in the name of one of {@link #files}. */
+    static TermIndex position(Path file) throws DamagedLogException {
+        Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+        if (!name.matches()) {
+            throw new IllegalArgumentException(file + " is not a snapshot");
+        }
+        return TermIndex.valueOf(LogSegments.numberIn(file, name.group(1)), LogSegments.numberIn(file, name.group(2)));
+    }
+
     /** The snapshots in a directory, the newest first. Changes nothing. */
     static List<Path> files(Path directory) throws IOException {
         return find(directory).stream().map(Found::file).toList();
@@ -138,10 +147,8 @@ final class SnapshotDirectory implements StateMachineStorage {
         List<Found> found = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
-                Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
-                if (name.matches()) {
-                    long term = LogSegments.numberIn(file, name.group(1));
-                    found.add(new Found(file, TermIndex.valueOf(term, LogSegments.numberIn(file, name.group(2)))));
+                if (NAME.matcher(String.valueOf(file.getFileName())).matches()) {
+                    found.add(new Found(file, position(file)));
                 }
             }
         }

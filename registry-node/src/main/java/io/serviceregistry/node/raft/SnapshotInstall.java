@@ -44,6 +44,11 @@ final class SnapshotInstall {
         this.received = received;
     }
 
+    /** With the layout that Ratis gives the directory of a Raft group. */
+    static SnapshotInstall in(Path group) {
+        return new SnapshotInstall(group, group.resolve("sm"), group.resolve("tmp"));
+    }
+
     /** Undoes an install that was under way when the node stopped. Before anyone looks for snapshots. */
     void recover() throws IOException {
         for (Path former : found(root, snapshots.getFileName() + ".tmp*")) {

@@ -2,17 +2,13 @@ package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
+import io.serviceregistry.node.storage.RedundantFile;
+import io.serviceregistry.node.storage.Repairs;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.lang.reflect.Field;
-import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -36,7 +32,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
  *
  * <p>As every candidacy passes here, a vote of this node for itself also waits for what {@link TermOrderGuard} says.
  *
- * <p>The content is as Ratis writes and reads it: a node of another version, or without this class, goes on from it.
+ * <p>The file has a checksum and a second copy ({@link RedundantFile}). Ratis and older releases can still read it.
  */
 final class VoteFile implements RaftStorageMetadataFile {
     private static final String NAME = "raft-meta";
@@ -167,22 +163,37 @@ final class VoteFile implements RaftStorageMetadataFile {
     }
 
     private void write(RaftStorageMetadata metadata) throws IOException {
+        write(
+                file.resolveSibling(""),
+                metadata.getTerm(),
+                metadata.getVotedFor().toString());
+    }
+
+    /** Writes term and vote into Ratis' directory {@code current}. On return they survive a power cut. */
+    static void write(Path current, long term, String votedFor) throws IOException {
         Properties properties = new Properties();
-        properties.setProperty("term", Long.toString(metadata.getTerm()));
-        properties.setProperty("votedFor", metadata.getVotedFor().toString());
-        StringWriter text = new StringWriter();
-        properties.store(text, "");
-        Path temporary = file.resolveSibling(NAME + ".tmp"); // Ratis deletes one that was left behind
-        try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text.toString());
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
+        properties.setProperty("term", Long.toString(term));
+        properties.setProperty("votedFor", votedFor);
+        stored(current).write(properties);
+    }
+
+    /** Repairs the file of a Raft group from its copy if necessary. Returns the term, or 0 if there is no file yet. */
+    static long recoverTerm(Path group, Repairs repairs) throws IOException {
+        Optional<Properties> found = stored(group.resolve("current")).recover(repairs);
+        try {
+            return found.isEmpty() ? 0 : Long.parseLong(found.get().getProperty("term"));
+        } catch (NumberFormatException e) {
+            throw new DamagedLogException(group.resolve("current").resolve(NAME) + " has no term", e);
         }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        StoredFiles.forceDirectoryOf(file);
+    }
+
+    /** Every release writes the file at each start, so its format tells whether an older release ran last. */
+    static boolean isOfOlderRelease(Path group) throws IOException {
+        return stored(group.resolve("current")).hasOlderFormat();
+    }
+
+    private static RedundantFile stored(Path current) {
+        return new RedundantFile(current.resolve(NAME), "The node's Raft term and vote. Do not edit.");
     }
 
     /** The term in which this node voted for itself last, as a candidate, since the start; -1 when it did not. */

@@ -38,6 +38,9 @@ public final class NodeSelf implements Freshness, Readiness {
         /** False once the log is given up here, whatever the reason. */
         boolean isAlive();
 
+        /** True while the log may lack entries that this node has acknowledged. */
+        boolean isRepairing();
+
         /** The index of the newest durable snapshot; 0 without one. */
         long snapshotIndex();
 
@@ -89,7 +92,7 @@ public final class NodeSelf implements Freshness, Readiness {
 
     @Override
     public boolean servesStaleReads() {
-        return !hasCaughtUp() && storage.isAlive() && staleReads.areServed();
+        return !hasCaughtUp() && storage.isAlive() && !storage.isRepairing() && staleReads.areServed();
     }
 
     @Override
@@ -105,6 +108,9 @@ public final class NodeSelf implements Freshness, Readiness {
     public Optional<String> notReadyReason() {
         if (!storage.isAlive()) {
             return Optional.of("the Raft member has closed");
+        }
+        if (storage.isRepairing()) {
+            return Optional.of("the node is repairing its damaged log from the leader");
         }
         return hasCaughtUp()
                 ? Optional.empty()
@@ -148,7 +154,8 @@ public final class NodeSelf implements Freshness, Readiness {
                 image.featureLevel(),
                 supportedLevel,
                 tls.get(),
-                auth.inForce(view).closed());
+                auth.inForce(view).closed(),
+                storage.isRepairing());
     }
 
     private StateAgreement agreement(Agreement compared) {

@@ -21,6 +21,7 @@ import java.util.function.Predicate;
  * @param featureLevel the feature level of the state
  * @param supportedFeatureLevel the highest that the node understands
  * @param closed true when it asks callers for rights
+ * @param repairing true while it restores a damaged log from the leader
  */
 public record NodeStatus(
         String nodeId,
@@ -44,7 +45,8 @@ public record NodeStatus(
         int featureLevel,
         int supportedFeatureLevel,
         TlsStatus tls,
-        boolean closed) {
+        boolean closed,
+        boolean repairing) {
     /** A longer list helps nobody: whoever holds so many has one cause to look for. */
     public static final int MAX_HELD = 100;
 
@@ -73,6 +75,7 @@ public record NodeStatus(
                 FeatureLevel.FIRST,
                 FeatureLevel.NEWEST,
                 tls,
+                false,
                 false);
     }
 
@@ -104,6 +107,7 @@ public record NodeStatus(
                 featureLevel,
                 supportedFeatureLevel,
                 tls,
-                closed);
+                closed,
+                repairing);
     }
 }

@@ -9,6 +9,7 @@ import io.serviceregistry.node.directory.DataDirectory;
 import io.serviceregistry.node.directory.MembershipFile;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.metrics.Samples;
+import io.serviceregistry.node.storage.Repairs;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -59,7 +60,7 @@ final class MeasuredNode implements AutoCloseable {
         // It has met them before: else it would wait for them, and take no part.
         Path data = Files.createDirectories(directory.resolve("n1"));
         DataDirectory.open(data, "measured", "n1").close();
-        MembershipFile record = MembershipFile.open(data, false);
+        MembershipFile record = MembershipFile.open(data, false, new Repairs(data));
         record.write(record.current()
                 .founding(Map.of("n1", record.current().incarnation(), "n2", "another", "n3", "a third")));
         return new MeasuredNode(directory, 3);

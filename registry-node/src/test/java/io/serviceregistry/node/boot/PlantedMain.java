@@ -49,6 +49,13 @@ public final class PlantedMain {
                 return PlantedRaft.withLateForces(settings, surroundings);
             }
         },
+        /** A damaged log is truncated without the voting fence. */
+        NO_VOTING_FENCE {
+            @Override
+            public RatisNode raft(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
+                return PlantedRaft.withoutVotingFence(settings, surroundings);
+            }
+        },
         /** The expected revision of a registration is lost between the log and apply. */
         UNCONDITIONAL_REGISTRATIONS {
             @Override

@@ -132,7 +132,7 @@ class RestoreClusterTest {
     }
 
     private static String comparable(Path file) throws IOException {
-        if (file.toString().endsWith(".properties") || file.endsWith("raft-meta")) {
+        if (String.valueOf(file.getFileName()).matches("(.*\\.properties|raft-meta)(\\.copy)?")) {
             return Files.readAllLines(file).stream()
                     .filter(line -> !line.startsWith("#") && !line.startsWith("incarnation"))
                     .sorted()

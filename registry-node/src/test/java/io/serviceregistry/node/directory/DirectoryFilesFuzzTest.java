@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.storage.Repairs;
 import io.serviceregistry.node.testkit.Fuzz;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ class DirectoryFilesFuzzTest {
 
         Fuzz.bytes(getClass(), good.getBytes(UTF_8), IOException.class, bytes -> {
             Files.write(root.resolve("membership.properties"), bytes);
-            MembershipFile.open(root, true);
+            MembershipFile.open(root, true, new Repairs(root));
         });
     }
 
@@ -47,7 +48,7 @@ class DirectoryFilesFuzzTest {
 
         Fuzz.bytes(getClass(), good.getBytes(UTF_8), IOException.class, bytes -> {
             Files.write(root.resolve("addresses.properties"), bytes);
-            new AddressFile(root, Runnable::run).load();
+            new AddressFile(root, Runnable::run, new Repairs(root)).load();
         });
     }
 

@@ -123,6 +123,7 @@ public final class HttpDoor implements AutoCloseable {
                 1,
                 2,
                 TlsStatus.OFF,
+                false,
                 false);
     }
 

@@ -248,6 +248,7 @@ class HttpServerIntegrationTest {
                 1,
                 1,
                 TlsStatus.OFF,
+                false,
                 false);
     }
 }

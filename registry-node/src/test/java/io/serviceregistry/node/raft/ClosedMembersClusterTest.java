@@ -31,10 +31,12 @@ class ClosedMembersClusterTest {
 
     @Test
     void oneWhoseLogCannotBeOpenedGivesItsDirectoryBack() throws IOException {
-        LowWaterMark.open(RatisNode.lowWaterFile(settings.storageDir()))
-                .raise(new LowWaterMark.Mark(7, 4_711)); // and no log
+        Path group = settings.storageDir()
+                .resolve(RatisNode.groupUuid(settings.clusterId()).toString());
+        VoteFile.write(Files.createDirectories(group.resolve("current")), 1, "");
+        Snapshots.write(Files.createDirectories(group.resolve("sm")), 1, 10); // intact, but of another cluster
         RaftMember n1 = RaftMember.notStarted(settings);
-        assertThatThrownBy(() -> n1.node().start()).hasRootCauseInstanceOf(DamagedLogException.class);
+        assertThatThrownBy(() -> n1.node().start()).hasStackTraceContaining(Snapshots.CLUSTER);
         n1.close();
         try (FileChannel lock = FileChannel.open(theOnly("in_use.lock"), StandardOpenOption.WRITE)) {
             assertThat(lock.tryLock()).as("Ratis' lock").isNotNull();

@@ -3,6 +3,7 @@ package io.serviceregistry.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.node.storage.Repairs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +90,7 @@ class ConfigurationFileTest {
     }
 
     private LogEntryProto afterRestart() throws IOException {
-        new ConfigurationFile(group).recover();
+        new ConfigurationFile(group).recover(false, new Repairs(group));
         return LogEntryProto.parseFrom(Files.readAllBytes(stored));
     }
 

@@ -54,7 +54,7 @@ public final class ForeignEntry {
                 .setStateMachine(new BaseStateMachine())
                 .setProperties(RatisProperties.of(settings))
                 .setParameters(NodeRpc.parameters(
-                        new MemberNames(member -> Optional.empty()), Plaintext.TLS, new SystemClock()))
+                        new MemberNames(member -> Optional.empty()), Plaintext.TLS, new SystemClock(), () -> false))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build()) {
             server.start();

@@ -45,15 +45,26 @@ public final class PlantedRaft {
 
     /**
      * A member that counts an entry as written before it is forced to the disk. All members force at the same moments, {@link
-     * #FORCES_EVERY} apart: a write is lost only if no member has it. It forgets its low-water mark, by which it would notice the loss
-     * itself and refuse to start before any judge has seen it.
+     * #FORCES_EVERY} apart: a write is lost only if no member has it. It forgets its marks, by which it would notice the loss
+     * itself and stop voting before any judge has seen it.
      */
     public static RatisNode withLateForces(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         RaftProperties properties = RatisProperties.of(settings);
         Files.deleteIfExists(RatisNode.lowWaterFile(settings.storageDir()));
+        Files.deleteIfExists(AcknowledgedMark.file(settings.storageDir()));
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, true);
         RatisNode member = member(settings, surroundings, properties, EntryReading.AS_LOGGED);
         slowDownForces(member.division());
+        return member;
+    }
+
+    /** Returns a member that truncates a damaged log, and then votes and stands for election as if it had lost nothing. */
+    public static RatisNode withoutVotingFence(RaftSettings settings, RaftSurroundings surroundings)
+            throws IOException {
+        RatisNode member = new RatisNode(settings, surroundings);
+        if (member.isRepairing()) {
+            member.liftFence();
+        }
         return member;
     }
 

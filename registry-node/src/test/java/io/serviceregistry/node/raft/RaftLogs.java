@@ -1,6 +1,9 @@
 package io.serviceregistry.node.raft;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -56,6 +60,25 @@ final class RaftLogs {
         return root.resolve("current");
     }
 
+    /** Returns the bytes that Ratis writes for consecutive entries of term 1. */
+    static byte[] records(long first, int count, LongFunction<byte[]> contents) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (long index = first; index < first + count; index++) {
+            ByteArrayOutputStream record = new ByteArrayOutputStream();
+            try {
+                entry(index, contents.apply(index)).writeDelimitedTo(record);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            CRC32C checksum = new CRC32C();
+            checksum.update(record.toByteArray());
+            out.writeBytes(record.toByteArray());
+            out.writeBytes(
+                    ByteBuffer.allocate(4).putInt((int) checksum.getValue()).array());
+        }
+        return out.toByteArray();
+    }
+
     /** The index of the last entry that Ratis finds when it opens a log. */
     static long lastIndex(Path root) throws IOException {
         try (RaftStorage storage = storage(root, RaftStorage.StartupOption.RECOVER)) {
@@ -101,6 +124,8 @@ final class RaftLogs {
     private static SegmentedRaftLog log(RaftStorage storage) {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("64"));
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, LARGEST_ENTRY);
+        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("8KB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("32"));
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         return SegmentedRaftLog.newBuilder()

@@ -281,6 +281,7 @@ public final class TestedDoor implements AutoCloseable {
                 1,
                 2,
                 TlsStatus.OFF,
+                false,
                 false);
     }
 

@@ -178,6 +178,7 @@ class ClusterDiaryTest {
                 1,
                 1,
                 TlsStatus.OFF,
+                false,
                 false);
     }
 }

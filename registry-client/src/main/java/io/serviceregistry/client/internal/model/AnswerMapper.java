@@ -178,7 +178,8 @@ public final class AnswerMapper {
                 level(answer.getFeatureLevel()),
                 level(answer.getSupportedFeatureLevel()),
                 answer.hasTls() ? tls(answer.getTls()) : TlsStatus.OFF,
-                AccessMapper.mode(answer.getAccessMode()));
+                AccessMapper.mode(answer.getAccessMode()),
+                answer.getRepairing());
     }
 
     private static TlsStatus tls(io.serviceregistry.proto.v1.TlsStatus tls) {

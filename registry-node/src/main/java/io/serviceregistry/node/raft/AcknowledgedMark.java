@@ -1,0 +1,90 @@
+package io.serviceregistry.node.raft;
+
+import io.serviceregistry.node.raft.LowWaterMark.Mark;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+
+/**
+ * The last entry that this node has acknowledged, to a leader or to a client. It reveals the loss of entries that are younger than the
+ * {@link LowWaterMark}.
+ *
+ * <p>The mark is raised after the entry's fsync and before the acknowledgement, in a memory-mapped file that is never fsynced. That
+ * costs no system call. The mark is exact after the process has ended in any way. After a power cut it may be older, but never newer.
+ * The file has the format of the low-water mark. Thread-safe.
+ */
+final class AcknowledgedMark implements ServerInterceptor {
+    private final ByteBuffer mapped;
+    private Mark mark;
+    private int nextCopy;
+
+    private AcknowledgedMark(ByteBuffer mapped, Mark mark) {
+        this.mapped = mapped;
+        this.mark = mark;
+    }
+
+    static Path file(Path storageDir) {
+        return StorageRecovery.beside(storageDir, "acknowledged");
+    }
+
+    /** Returns empty if the file is missing or damaged. */
+    static Optional<Mark> read(Path file) throws IOException {
+        return LowWaterMark.copies(file).max(AcknowledgedMark::compare);
+    }
+
+    /** Opens the file, and creates it again if it is missing or damaged. */
+    static AcknowledgedMark open(Path file) throws IOException {
+        Mark mark = read(file).orElse(Mark.NONE);
+        // Allocates the blocks: on a full disk, the first store to a hole would end the process with SIGBUS.
+        LowWaterMark.create(file, mark);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            return new AcknowledgedMark(channel.map(FileChannel.MapMode.READ_WRITE, 0, channel.size()), mark);
+        }
+    }
+
+    /** Records that the log is durable up to {@code index}, and equal to that of the leader of {@code term}. */
+    synchronized void raise(long term, long index) {
+        Mark next = new Mark(term, index);
+        if (compare(next, mark) > 0) {
+            ByteBuffer record = LowWaterMark.record(next);
+            mapped.put(nextCopy * LowWaterMark.COPY_BYTES, record, 0, record.remaining());
+            mark = next;
+            nextCopy = 1 - nextCopy;
+        }
+    }
+
+    /** A later leader may have a shorter log. */
+    private static int compare(Mark one, Mark other) {
+        return one.term() != other.term()
+                ? Long.compare(one.term(), other.term())
+                : Long.compare(one.index(), other.index());
+    }
+
+    /** Must see the replies after {@link UnforcedEntries} has released them. */
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return next.startCall(
+                new SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void sendMessage(A message) {
+                        if (message instanceof AppendEntriesReplyProto reply
+                                && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+                                && !reply.getIsHearbeat()) {
+                            raise(reply.getTerm(), reply.getMatchIndex());
+                        }
+                        super.sendMessage(message);
+                    }
+                },
+                headers);
+    }
+}

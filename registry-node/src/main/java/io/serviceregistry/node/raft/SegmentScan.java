@@ -1,0 +1,91 @@
+package io.serviceregistry.node.raft;
+
+import io.serviceregistry.node.raft.LogSegments.Segment;
+import java.io.BufferedInputStream;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How much of a segment file is intact. The file is a header, then {@linkplain LogRecords records}, then zeros that Ratis wrote ahead.
+ *
+ * @param intactBytes the length of the header and the intact records that follow it
+ * @param last the last of these records; null if there is none
+ * @param tail the rest of the file
+ */
+record SegmentScan(
+        Segment segment, long intactBytes, @Nullable TermIndex last, SegmentTail tail) {
+    private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    /** Reads the whole file. Changes nothing. */
+    static SegmentScan of(Segment segment) throws IOException {
+        long intactBytes = 0;
+        TermIndex last = null;
+        try (InputStream in = open(segment)) {
+            if (Arrays.equals(in.readNBytes(HEADER.length), HEADER)) {
+                intactBytes = HEADER.length;
+                for (long index = segment.first(); segment.open() || index <= segment.last(); index++) {
+                    byte[] record = readRecord(in);
+                    TermIndex position = LogRecords.position(record, 0);
+                    if (position == null || position.getIndex() != index) {
+                        break;
+                    }
+                    intactBytes += record.length;
+                    last = position;
+                }
+            }
+        }
+        try (InputStream in = open(segment)) {
+            in.skipNBytes(intactBytes);
+            return new SegmentScan(segment, intactBytes, last, SegmentTail.of(in.readAllBytes(), intactBytes));
+        }
+    }
+
+    private static InputStream open(Segment segment) throws IOException {
+        return new BufferedInputStream(new FileInputStream(segment.file().toFile()), BUFFER_BYTES);
+    }
+
+    private static byte[] readRecord(InputStream in) throws IOException {
+        in.mark(LogRecords.MAX_LENGTH_BYTES);
+        int size = LogRecords.size(in.readNBytes(LogRecords.MAX_LENGTH_BYTES), 0);
+        in.reset();
+        return in.readNBytes(Math.max(0, size));
+    }
+
+    /** Returns the index of the last intact entry, or the index before the segment if there is none. */
+    long lastIndex() {
+        return last == null ? segment.first() - 1 : last.getIndex();
+    }
+
+    /** Returns whether Ratis can use the file as it is. */
+    boolean isIntact() {
+        return tail.kind() == SegmentTail.Kind.EMPTY && (segment.open() || lastIndex() == segment.last());
+    }
+
+    /**
+     * Returns a position that the last entry of the file did not exceed before any damage, or null if that cannot be told.
+     *
+     * @param term the node's current term, which no entry exceeds
+     */
+    @Nullable
+    TermIndex formerEnd(long term) {
+        TermIndex lastInFile = tail.kind() == SegmentTail.Kind.DAMAGED ? tail.finalRecord() : last;
+        if (!segment.open()) {
+            return lastInFile != null && lastInFile.getIndex() == segment.last()
+                    ? lastInFile
+                    : TermIndex.valueOf(term, segment.last());
+        }
+        if (tail.kind() != SegmentTail.Kind.DAMAGED) {
+            return lastInFile == null ? TermIndex.valueOf(term, lastIndex()) : lastInFile;
+        }
+        if (lastInFile != null && lastInFile.getIndex() > lastIndex()) {
+            return lastInFile;
+        }
+        return tail.isOneRecord() ? TermIndex.valueOf(term, lastIndex() + 1) : null;
+    }
+}

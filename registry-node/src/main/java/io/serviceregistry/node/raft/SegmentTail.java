@@ -1,0 +1,86 @@
+package io.serviceregistry.node.raft;
+
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Classifies the bytes that follow the last intact record of a segment file.
+ *
+ * <p>Ratis writes zeros ahead, and acknowledges an entry only after an fsync. After a power cut, each sector of a write without fsync
+ * therefore has either its new content or still its zeros, in any combination. A bad record is torn if it touches such a zero sector,
+ * unless a flipped bit explains it as well.
+ *
+ * @param finalRecord the intact record at the very end of the bytes; null if there is none
+ * @param isOneRecord whether the length of the first, bad record spans all bytes that are not zero
+ */
+record SegmentTail(Kind kind, @Nullable TermIndex finalRecord, boolean isOneRecord) {
+    /** The smallest unit that a disk writes atomically. */
+    static final int SECTOR_BYTES = 512;
+
+    enum Kind {
+        /** Only zeros. */
+        EMPTY,
+        /** One bit is set among the zeros. No record was there. */
+        STRAY_BIT,
+        /** A write that a power cut interrupted. */
+        TORN,
+        /** Anything else: acknowledged entries may be among the bytes. */
+        DAMAGED
+    }
+
+    /** @param offset the position of {@code bytes} in the file; 0 if the header is bad */
+    static SegmentTail of(byte[] bytes, long offset) {
+        int used = bytes.length;
+        while (used > 0 && bytes[used - 1] == 0) {
+            used--;
+        }
+        if (used == 0) {
+            return new SegmentTail(Kind.EMPTY, null, false);
+        }
+        if (Integer.bitCount(bytes[used - 1] & 0xFF) == 1 && isZero(bytes, 0, used - 1)) {
+            return new SegmentTail(Kind.STRAY_BIT, null, false);
+        }
+        int finalStart = used - 1;
+        while (finalStart >= 0
+                && !(endsAt(bytes, finalStart, used) && LogRecords.position(bytes, finalStart) != null)) {
+            finalStart--;
+        }
+        int size = LogRecords.size(bytes, 0);
+        // The header is fsynced before any record. A length that reaches over an intact record is itself damaged.
+        boolean isTorn = offset > 0
+                && size > 0
+                && touchesZeroSector(bytes, offset, finalStart < 0 ? size : Math.min(size, finalStart))
+                && !LogRecords.hasOneFlippedBit(bytes);
+        return new SegmentTail(
+                isTorn ? Kind.TORN : Kind.DAMAGED,
+                finalStart < 0 ? null : LogRecords.position(bytes, finalStart),
+                offset > 0 && endsAt(bytes, 0, used));
+    }
+
+    /** A checksum can end with zero bytes. */
+    private static boolean endsAt(byte[] bytes, int start, int used) {
+        int end = start + LogRecords.size(bytes, start);
+        return end >= used && end < used + LogRecords.CHECKSUM_BYTES;
+    }
+
+    /** The part of the first sector before the record belongs to earlier records. Bytes beyond the end of the file count as zeros. */
+    private static boolean touchesZeroSector(byte[] bytes, long offset, int length) {
+        int from = 0;
+        for (int to = SECTOR_BYTES - (int) (offset % SECTOR_BYTES); from < length; to += SECTOR_BYTES) {
+            if (isZero(bytes, from, Math.min(to, bytes.length))) {
+                return true;
+            }
+            from = to;
+        }
+        return length > bytes.length;
+    }
+
+    private static boolean isZero(byte[] bytes, int from, int to) {
+        for (int i = from; i < to; i++) {
+            if (bytes[i] != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

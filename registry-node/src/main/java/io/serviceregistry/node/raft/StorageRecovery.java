@@ -1,0 +1,197 @@
+package io.serviceregistry.node.raft;
+
+import io.serviceregistry.node.raft.LowWaterMark.Mark;
+import io.serviceregistry.node.storage.DamagedFileException;
+import io.serviceregistry.node.storage.Repairs;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks and repairs the Raft files of a node before Ratis opens them (ADR 0026). Blocks on the disk.
+ *
+ * <p>If a repair may remove an acknowledged entry, the {@link VotingFence} is on the disk first. A crash during a repair therefore only
+ * leads to another repair.
+ */
+final class StorageRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(StorageRecovery.class);
+
+    private final Path group;
+    private final Repairs repairs;
+    private final ConfigurationFile configuration;
+    private final AcknowledgedMark acknowledged;
+    private final LowWaterMark lowWater;
+    private final VotingFence fence;
+
+    private StorageRecovery(Path storageDir, Path group, int firstVoters) throws IOException {
+        this.group = group;
+        this.repairs = new Repairs(storageDir.resolveSibling(""));
+        SnapshotInstall.in(group).recover();
+        this.configuration = new ConfigurationFile(group);
+        configuration.recover(VoteFile.isOfOlderRelease(group), repairs);
+        long term = recoverTerm();
+        this.fence = VotingFence.open(beside(storageDir, "fence"), term, repairs);
+
+        Optional<Mark> lastAcknowledged = AcknowledgedMark.read(AcknowledgedMark.file(storageDir));
+        Path lowWaterFile = RatisNode.lowWaterFile(storageDir);
+        Optional<Mark> committed = LowWaterMark.read(lowWaterFile);
+        boolean isMarkLost = committed.isEmpty() && (Files.exists(lowWaterFile) || lastAcknowledged.isPresent());
+        requireTerm(term, committed.orElse(Mark.NONE));
+        requireTerm(term, lastAcknowledged.orElse(Mark.NONE));
+
+        // Behind an existing fence the log is known to end before the marks.
+        LogCheck log = fence.isActive()
+                ? LogCheck.of(group, term, Mark.NONE, Mark.NONE)
+                : LogCheck.of(group, term, committed.orElse(Mark.NONE), lastAcknowledged.orElse(Mark.NONE));
+        boolean isAlone = configuration.voters().orElse(firstVoters) == 1;
+        if (isMarkLost && lastAcknowledged.isEmpty() && !fence.isActive()) {
+            activateFence(VotingFence.afterTerm(term), lowWaterFile.getFileName() + " is damaged", isAlone);
+        }
+        if (log.losesEntries()) {
+            activateFence(
+                    Objects.requireNonNullElse(log.formerEnd(), VotingFence.afterTerm(term)),
+                    String.join("; ", log.problems()),
+                    isAlone);
+        }
+        repair(log);
+
+        if (isMarkLost) {
+            Files.deleteIfExists(lowWaterFile);
+            repairs.record(Repairs.Kind.METADATA, "Recreated the damaged or missing file " + lowWaterFile);
+        }
+        this.lowWater = LowWaterMark.open(lowWaterFile);
+        this.acknowledged = AcknowledgedMark.open(AcknowledgedMark.file(storageDir));
+    }
+
+    /**
+     * Repairs what can be repaired.
+     *
+     * @param firstVoters the number of voters to assume if no membership is stored yet
+     * @throws DamagedLogException if the node cannot start safely; its log and snapshots are unchanged then
+     */
+    static StorageRecovery run(Path storageDir, String clusterId, int firstVoters) throws IOException {
+        return new StorageRecovery(
+                storageDir, storageDir.resolve(RatisNode.groupUuid(clusterId).toString()), firstVoters);
+    }
+
+    /** Such a file is outside the Raft directory, so that it outlives the loss of that directory. */
+    static Path beside(Path storageDir, String suffix) {
+        return storageDir.resolveSibling(storageDir.getFileName() + "." + suffix);
+    }
+
+    private long recoverTerm() throws IOException {
+        try {
+            return VoteFile.recoverTerm(group, repairs);
+        } catch (DamagedFileException e) {
+            throw new DamagedLogException(e.getMessage() + ": the node's term and vote are lost", e);
+        }
+    }
+
+    /** No fence helps a node that has forgotten its vote: it could vote twice in one term. */
+    private void requireTerm(long term, Mark mark) throws DamagedLogException {
+        if (term < mark.term()) {
+            throw new DamagedLogException(group + " has term " + term + ", but this node was in term " + mark.term()
+                    + ": the directory is incomplete or an older copy");
+        }
+    }
+
+    private void activateFence(TermIndex formerEnd, String reason, boolean isAlone) throws IOException {
+        if (isAlone) {
+            throw new DamagedLogException(
+                    group + ": " + reason + ", and there is no other member to copy the entries from");
+        }
+        fence.activate(formerEnd);
+    }
+
+    private void repair(LogCheck log) throws IOException {
+        for (Path covered : log.obsolete()) {
+            LOG.info("Deleting {}, which the newest snapshot covers", covered);
+            Files.delete(covered);
+        }
+        if (log.problems().isEmpty()) {
+            return;
+        }
+        String removed = "";
+        SegmentScan toTruncate = log.toTruncate();
+        if (toTruncate != null || !log.unusable().isEmpty()) {
+            Path kept = repairs.newDirectory();
+            for (Path file : log.unusable()) {
+                Files.move(file, kept.resolve(file.getFileName()));
+                StoredFiles.forceDirectoryOf(file);
+            }
+            if (toTruncate != null) {
+                truncate(toTruncate, kept);
+            }
+            StoredFiles.force(kept);
+            removed = " The removed data is in " + kept + '.';
+        }
+        String problems = String.join("; ", log.problems());
+        if (log.isTornWrite()) {
+            repairs.record(
+                    Repairs.Kind.TORN_WRITE,
+                    "Truncated a torn write at the end of the Raft log: " + problems + ". It was never acknowledged."
+                            + removed);
+        } else {
+            repairs.record(
+                    Repairs.Kind.LOG,
+                    "The Raft storage is damaged: " + problems + ". "
+                            + (log.losesEntries()
+                                    ? "Repairing it from the leader, starting after entry "
+                                            + log.end().getIndex() + '.'
+                                    : "The remaining files hold every entry.")
+                            + removed);
+        }
+    }
+
+    private static void truncate(SegmentScan scan, Path kept) throws IOException {
+        Path file = scan.segment().file();
+        if (scan.last() == null) {
+            Files.move(file, kept.resolve(file.getFileName()));
+        } else {
+            Path copy = kept.resolve(file.getFileName() + ".from-byte-" + scan.intactBytes());
+            try (FileChannel segment = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                    FileChannel rest =
+                            FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                for (long position = scan.intactBytes(); position < segment.size(); ) {
+                    position += segment.transferTo(position, segment.size() - position, rest);
+                }
+                rest.force(true);
+                segment.truncate(scan.intactBytes());
+                segment.force(true);
+            }
+            if (!scan.segment().open()) {
+                Path shorter = file.resolveSibling("log_" + scan.segment().first() + '-' + scan.lastIndex());
+                Files.move(file, shorter, StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+        StoredFiles.forceDirectoryOf(file);
+    }
+
+    Repairs repairs() {
+        return repairs;
+    }
+
+    ConfigurationFile configuration() {
+        return configuration;
+    }
+
+    LowWaterMark lowWater() {
+        return lowWater;
+    }
+
+    AcknowledgedMark acknowledged() {
+        return acknowledged;
+    }
+
+    VotingFence fence() {
+        return fence;
+    }
+}

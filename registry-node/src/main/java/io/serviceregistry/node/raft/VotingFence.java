@@ -1,0 +1,138 @@
+package io.serviceregistry.node.raft;
+
+import io.serviceregistry.node.storage.DamagedFileException;
+import io.serviceregistry.node.storage.RedundantFile;
+import io.serviceregistry.node.storage.Repairs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Properties;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a node that has lost log entries from helping to elect a leader without them (ADR 0026).
+ *
+ * <p>While the fence is active, the node votes as if it still had its former log: only for a candidate whose last entry is at least the
+ * former last entry. It does not become a candidate; {@link NamedMembers}, {@link PromptElection} and {@link RatisStateMachine} enforce
+ * that too. It follows and acknowledges as usual. The fence survives restarts until it is lifted. Thread-safe.
+ */
+final class VotingFence implements ServerInterceptor {
+    private final RedundantFile file;
+    private volatile @Nullable TermIndex formerEnd;
+
+    private VotingFence(Path file) {
+        this.file = new RedundantFile(file, "This node is repairing its log. Deleting this file can lose data.");
+    }
+
+    /** @param term the node's current term */
+    static VotingFence open(Path file, long term, Repairs repairs) throws IOException {
+        VotingFence fence = new VotingFence(file);
+        try {
+            Optional<Properties> stored = fence.file.recover(repairs);
+            if (stored.isPresent()) {
+                fence.formerEnd = TermIndex.valueOf(
+                        Long.parseLong(stored.get().getProperty("term")),
+                        Long.parseLong(stored.get().getProperty("index")));
+            }
+        } catch (DamagedFileException | NumberFormatException e) {
+            fence.activate(afterTerm(term));
+        }
+        return fence;
+    }
+
+    /** Returns the position to assume if the former end is unknown. A log with a later term has all that was committed up to this one. */
+    static TermIndex afterTerm(long term) {
+        return TermIndex.valueOf(term + 1, 0);
+    }
+
+    boolean isActive() {
+        return formerEnd != null;
+    }
+
+    /** On return the fence survives a power cut. An active fence is never lowered. */
+    synchronized void activate(TermIndex end) throws IOException {
+        TermIndex earlier = formerEnd;
+        TermIndex highest = earlier != null && earlier.compareTo(end) > 0 ? earlier : end;
+        Properties properties = new Properties();
+        properties.setProperty("term", Long.toString(highest.getTerm()));
+        properties.setProperty("index", Long.toString(highest.getIndex()));
+        file.write(properties);
+        formerEnd = highest;
+    }
+
+    synchronized void lift() throws IOException {
+        file.delete();
+        formerEnd = null;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        // Read before Ratis compares the logs: the fence may be lifted before the reply is sent.
+        TermIndex end = formerEnd;
+        return end == null ? next.startCall(call, headers) : new FencedCall<>(call, end).start(headers, next);
+    }
+
+    /** Ratis may store a vote that this call then denies. The vote is wasted, which is safe, and pre-votes make it rare. */
+    private static final class FencedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        private final TermIndex formerEnd;
+        private volatile boolean isCandidateComplete;
+        private volatile boolean isRefused;
+
+        FencedCall(ServerCall<Q, A> call, TermIndex formerEnd) {
+            super(call);
+            this.formerEnd = formerEnd;
+        }
+
+        ServerCall.Listener<Q> start(Metadata headers, ServerCallHandler<Q, A> next) {
+            return new SimpleForwardingServerCallListener<>(next.startCall(this, headers)) {
+                @Override
+                public void onMessage(Q message) {
+                    if (message instanceof StartLeaderElectionRequestProto) {
+                        isRefused = true;
+                        close(Status.FAILED_PRECONDITION.withDescription("it is repairing its log"), new Metadata());
+                        return;
+                    }
+                    if (message instanceof RequestVoteRequestProto vote) {
+                        isCandidateComplete =
+                                TermIndex.valueOf(vote.getCandidateLastEntry()).compareTo(formerEnd) >= 0;
+                    }
+                    super.onMessage(message);
+                }
+
+                @Override
+                public void onHalfClose() {
+                    if (!isRefused) {
+                        super.onHalfClose();
+                    }
+                }
+            };
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public void sendMessage(A message) {
+            super.sendMessage(message instanceof RequestVoteReplyProto reply ? (A) fenced(reply) : message);
+        }
+
+        /** The reply names the former end, because Ratis does not count the vote of a member with an empty log. */
+        private RequestVoteReplyProto fenced(RequestVoteReplyProto reply) {
+            return reply.toBuilder()
+                    .setServerReply(reply.getServerReply().toBuilder()
+                            .setSuccess(reply.getServerReply().getSuccess() && isCandidateComplete))
+                    .setLastEntry(formerEnd.toProto())
+                    .build();
+        }
+    }
+}

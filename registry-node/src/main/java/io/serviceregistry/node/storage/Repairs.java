@@ -1,0 +1,83 @@
+package io.serviceregistry.node.storage;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs and counts repairs, and keeps what they remove in numbered directories below {@code damaged}. Thread-safe. */
+public final class Repairs {
+    /** A repair can remove a whole log, so a failing disk must not fill up with them. */
+    static final int KEPT_DIRECTORIES = 5;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
+
+    /** What was repaired. */
+    public enum Kind {
+        /** The end of the log was only partly written when the power failed. It was never acknowledged. */
+        TORN_WRITE,
+        /** A log segment or a snapshot was damaged or missing. */
+        LOG,
+        /** A small file was restored from its second copy. */
+        METADATA;
+
+        /** Returns the value of the metric's label. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private final Path damaged;
+    private final AtomicLongArray counts = new AtomicLongArray(Kind.values().length);
+
+    public Repairs(Path dataDirectory) {
+        this.damaged = dataDirectory.resolve("damaged");
+    }
+
+    /** Logs one warning and counts the repair. */
+    public void record(Kind kind, String message) {
+        counts.incrementAndGet(kind.ordinal());
+        LOG.warn("{}", message);
+    }
+
+    /** Returns the number of repairs since the process started. */
+    public long count(Kind kind) {
+        return counts.get(kind.ordinal());
+    }
+
+    /** Creates the directory for the files that one repair removes, and deletes the oldest ones. */
+    public Path newDirectory() throws IOException {
+        Files.createDirectories(damaged);
+        List<Path> earlier;
+        try (Stream<Path> all = Files.list(damaged)) {
+            earlier = all.filter(each -> String.valueOf(each.getFileName()).matches("[0-9]{1,9}"))
+                    .sorted(Comparator.comparingInt(Repairs::number).reversed())
+                    .toList();
+        }
+        for (Path old : earlier.stream().skip(KEPT_DIRECTORIES - 1).toList()) {
+            try (Stream<Path> files = Files.walk(old)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+        int next = earlier.isEmpty() ? 1 : number(earlier.get(0)) + 1;
+        Path directory = Files.createDirectory(damaged.resolve(Integer.toString(next)));
+        try (FileChannel names = FileChannel.open(damaged, StandardOpenOption.READ)) {
+            names.force(true);
+        }
+        return directory;
+    }
+
+    private static int number(Path directory) {
+        return Integer.parseInt(String.valueOf(directory.getFileName()));
+    }
+}

@@ -1,0 +1,248 @@
+package io.serviceregistry.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.node.raft.LogSegments.Segment;
+import io.serviceregistry.node.raft.LowWaterMark.Mark;
+import io.serviceregistry.node.storage.Repairs.Kind;
+import io.serviceregistry.node.testkit.Seeds;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a node does at its start with a log that Ratis wrote and that was damaged afterwards. */
+class StorageRecoveryTest {
+    private static final long LAST = 7;
+    private static final Mark ALL = new Mark(1, LAST);
+
+    @TempDir
+    private Path data;
+
+    private Path storage;
+    private Path group;
+    private List<Segment> segments;
+
+    @BeforeEach
+    void writeALog() throws IOException {
+        storage = data.resolve("raft");
+        group = storage.resolve(RatisNode.groupUuid(Snapshots.CLUSTER).toString());
+        Path current = RaftLogs.write(group, (int) LAST + 1);
+        VoteFile.write(current, 1, "n2");
+        LowWaterMark.create(RatisNode.lowWaterFile(storage), new Mark(1, 2));
+        LowWaterMark.create(AcknowledgedMark.file(storage), ALL);
+        segments = LogSegments.in(current);
+        assertThat(segments).as("closed ones and an open one").hasSizeGreaterThan(2);
+    }
+
+    @Test
+    void anIntactLogIsLeftAlone() throws IOException {
+        Map<Path, byte[]> before = files();
+
+        assertThat(recover(3).fence().isActive()).isFalse();
+
+        assertThat(files()).containsExactlyEntriesOf(before);
+    }
+
+    @Test
+    void aTornWriteIsTruncatedKeptAndCountedWithoutAFence() throws IOException {
+        Path open = last().file();
+        long intact = SegmentScan.of(last()).intactBytes();
+        byte[] record = RaftLogs.records(LAST + 1, 1, index -> "x".repeat(3_000).getBytes(StandardCharsets.UTF_8));
+        byte[] torn = Arrays.copyOf(Arrays.copyOf(record, 1_024 - (int) intact), 4_096);
+        Files.write(open, Arrays.copyOf(Files.readAllBytes(open), (int) intact));
+        Files.write(open, torn, StandardOpenOption.APPEND);
+
+        StorageRecovery recovered = recover(1);
+
+        assertThat(recovered.fence().isActive()).isFalse();
+        assertThat(recovered.repairs().count(Kind.TORN_WRITE)).isOne();
+        assertThat(recovered.repairs().count(Kind.LOG)).isZero();
+        assertThat(data.resolve("damaged/1/" + open.getFileName() + ".from-byte-" + intact))
+                .hasBinaryContent(torn);
+        assertThat(RaftLogs.lastIndex(group)).isEqualTo(LAST);
+    }
+
+    /** The law behind the fence: no candidate with less than the former log is acceptable afterwards. */
+    @Test
+    void afterAnyFlippedBitOrTruncationTheLogIsCompleteOrItsFormerEndIsNotUnderestimated() throws IOException {
+        for (Segment segment : segments) {
+            byte[] intact = Files.readAllBytes(segment.file());
+            for (int bit = 0; bit < 8 * intact.length; bit++) {
+                Snapshots.flip(segment.file(), bit);
+                assertThat(checkLaw(Mark.NONE).isTornWrite()).as("bit %s", bit).isFalse();
+                Files.write(segment.file(), Arrays.copyOf(intact, bit / 8));
+                checkLaw(ALL);
+                Files.write(segment.file(), intact);
+            }
+        }
+    }
+
+    private LogCheck checkLaw(Mark acknowledged) throws IOException {
+        LogCheck check = LogCheck.of(group, 1, Mark.NONE, acknowledged);
+        assertThat(check.losesEntries() || check.end().getIndex() == LAST).isTrue();
+        if (check.formerEnd() != null) {
+            assertThat(check.formerEnd()).isGreaterThanOrEqualTo(TermIndex.valueOf(1, LAST));
+        }
+        return check;
+    }
+
+    @Test
+    void afterRandomDamageToAnyFileRatisReadsTheLogAndItIsCompleteOrFenced() throws IOException {
+        Snapshots.write(Files.createDirectories(group.resolve("sm")), 1, 1);
+        Map<Path, byte[]> intact = files();
+        Seeds.check(getClass(), 20, seed -> {
+            try {
+                Random random = new Random(seed);
+                reset(intact);
+                damage(List.copyOf(intact.keySet()).get(random.nextInt(intact.size())), random);
+
+                boolean isFenced = recover(3).fence().isActive();
+
+                LogCheck after = LogCheck.of(group, 1, Mark.NONE, Mark.NONE);
+                assertThat(after.problems()).isEmpty();
+                assertThat(isFenced || after.end().getIndex() == LAST).isTrue();
+                for (Segment segment : LogSegments.in(group.resolve("current"))) {
+                    LogSegments.read(segment, RaftLogs.LARGEST_ENTRY, entry -> {}); // with the reader of Ratis
+                }
+                assertThat(recover(3).fence().isActive())
+                        .as("after another start")
+                        .isEqualTo(isFenced);
+                assertThat(group.resolve("current/raft-meta")).content().contains("term=1", "votedFor=n2");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private static void damage(Path file, Random random) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        int at = random.nextInt(bytes.length);
+        switch (random.nextInt(4)) {
+            case 0 -> Files.delete(file);
+            case 1 -> Files.write(file, Arrays.copyOf(bytes, at));
+            case 2 -> Files.write(file, Arrays.copyOf(Arrays.copyOf(bytes, at), bytes.length));
+            default -> Snapshots.flip(file, 8 * at + random.nextInt(8));
+        }
+    }
+
+    @Test
+    void damageBeforeAnIntactEndIsFencedAtThatEnd() throws IOException {
+        Snapshots.flip(segments.get(1).file(), 8 * 12);
+
+        assertThat(recover(3).fence().isActive()).isTrue();
+
+        assertThat(data.resolve("raft.fence")).content().contains("term=1", "index=" + LAST);
+        assertThat(data.resolve("damaged/1").resolve(last().file().getFileName()))
+                .exists();
+    }
+
+    @Test
+    void theLossOfTheNewestEntriesIsFencedUntilALaterTerm() throws IOException {
+        Files.delete(last().file());
+
+        assertThat(recover(3).fence().isActive()).isTrue();
+
+        assertThat(data.resolve("raft.fence")).content().contains("term=2", "index=0");
+    }
+
+    @Test
+    void aLaterLeaderMayHaveReplacedAcknowledgedEntries() throws IOException {
+        assertThat(LogCheck.of(group, 1, Mark.NONE, new Mark(0, LAST + 5)).losesEntries())
+                .isFalse();
+        assertThat(LogCheck.of(group, 1, Mark.NONE, new Mark(1, LAST + 5)).losesEntries())
+                .isTrue();
+        assertThat(LogCheck.of(group, 1, new Mark(0, LAST + 5), Mark.NONE).losesEntries())
+                .isTrue();
+    }
+
+    @Test
+    void theOnlyMemberRefusesToLoseEntriesAndChangesNothing() throws IOException {
+        Snapshots.flip(segments.get(1).file(), 8 * 12);
+        Map<Path, byte[]> before = files();
+
+        assertThatThrownBy(() -> recover(1))
+                .isInstanceOf(DamagedLogException.class)
+                .hasMessageContainingAll(segments.get(1).file().getFileName() + " is damaged", "no other member");
+
+        assertThat(files()).containsExactlyEntriesOf(before);
+    }
+
+    @Test
+    void damageThatOtherFilesCoverNeedsNoPeer() throws IOException {
+        Path snapshots = Files.createDirectories(group.resolve("sm"));
+        Snapshots.write(snapshots, 1, segments.get(1).last());
+        Snapshots.flip(Snapshots.write(snapshots, 1, LAST), 100);
+        Snapshots.flip(segments.get(1).file(), 8 * 12);
+
+        StorageRecovery recovered = recover(1);
+
+        assertThat(recovered.fence().isActive()).isFalse();
+        assertThat(recovered.repairs().count(Kind.LOG)).isOne();
+        assertThat(LogSegments.in(group.resolve("current"))).isEqualTo(segments.subList(2, segments.size()));
+    }
+
+    /** Ratis purges from the newest file to the oldest, and a node may stop right after it has installed a snapshot. */
+    @Test
+    void whatACrashLeftBelowTheSnapshotIsDeletedAndIsNoDamage() throws IOException {
+        Path snapshots = Files.createDirectories(group.resolve("sm"));
+        Snapshots.write(snapshots, 1, segments.get(1).last());
+        Files.delete(segments.get(1).file());
+        assertThat(recover(1).repairs().count(Kind.LOG)).isZero();
+        assertThat(segments.get(0).file()).doesNotExist();
+
+        Snapshots.write(snapshots, 1, LAST + 1);
+        assertThat(recover(1).repairs().count(Kind.LOG)).isZero();
+        assertThat(LogSegments.in(group.resolve("current"))).isEmpty();
+    }
+
+    @Test
+    void aNodeThatHasForgottenItsTermDoesNotStart() throws IOException {
+        VoteFile.write(group.resolve("current"), 0, "");
+
+        assertThatThrownBy(() -> recover(3))
+                .isInstanceOf(DamagedLogException.class)
+                .hasMessageContaining("has term 0, but this node was in term 1");
+    }
+
+    private StorageRecovery recover(int voters) throws IOException {
+        return StorageRecovery.run(storage, Snapshots.CLUSTER, voters);
+    }
+
+    private Segment last() {
+        return segments.get(segments.size() - 1);
+    }
+
+    private Map<Path, byte[]> files() throws IOException {
+        Map<Path, byte[]> files = new TreeMap<>();
+        try (Stream<Path> all = Files.walk(data)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                files.put(file, Files.readAllBytes(file));
+            }
+        }
+        files.keySet().removeIf(file -> file.endsWith("in_use.lock"));
+        return files;
+    }
+
+    private void reset(Map<Path, byte[]> intact) throws IOException {
+        for (Path file : files().keySet()) {
+            Files.delete(file);
+        }
+        for (Map.Entry<Path, byte[]> file : intact.entrySet()) {
+            Files.write(file.getKey(), file.getValue());
+        }
+    }
+}
