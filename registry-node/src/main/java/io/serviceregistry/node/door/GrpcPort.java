@@ -3,14 +3,23 @@ package io.serviceregistry.node.door;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import io.serviceregistry.node.connection.ConnectionRoom;
 import io.serviceregistry.node.connection.PortLimits;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads and the limits of a gRPC server. gRPC would run all servers and channels on the same threads, where the handshakes of
@@ -21,7 +30,7 @@ public final class GrpcPort {
     public static final GrpcPort OF_CLIENTS =
             new GrpcPort("grpc", Math.max(2, Runtime.getRuntime().availableProcessors()), 4 << 10);
 
-    /** A thread for each other member. */
+    /** A thread for each other member. The connections that this node opens to other members use them too. */
     public static final GrpcPort OF_NODES = new GrpcPort("peer", 4, 1 << 20);
 
     /**
@@ -30,6 +39,16 @@ public final class GrpcPort {
      * over a round trip of 100 ms.
      */
     public static final int WINDOW_BYTES = 1 << 20;
+
+    private static final FastThreadLocal<Optional<EventExecutor>> CURRENT_LOOP = new FastThreadLocal<>() {
+        @Override
+        protected Optional<EventExecutor> initialValue() {
+            return Stream.of(OF_CLIENTS, OF_NODES)
+                    .flatMap(port -> StreamSupport.stream(port.working.spliterator(), false))
+                    .filter(EventExecutor::inEventLoop)
+                    .findFirst();
+        }
+    };
 
     /**
      * So much is read of one connection before answers are written and other connections are read: some forty calls of a client,
@@ -46,6 +65,18 @@ public final class GrpcPort {
         this.turnBytes = turnBytes;
         this.accepting = loops(name + "-accept", 1);
         this.working = loops(name + "-port", threads);
+    }
+
+    /** Returns the event loop of the calling thread, or null if the thread belongs to neither port. */
+    public static @Nullable Executor currentLoop() {
+        return Thread.currentThread() instanceof FastThreadLocalThread
+                ? CURRENT_LOOP.get().orElse(null)
+                : null;
+    }
+
+    /** Returns an event loop for an outgoing connection. */
+    public EventLoop nextLoop() {
+        return working.next();
     }
 
     /** Headers that never end need no limit of their own: nothing can come between them, so the ping goes unanswered. */

@@ -36,9 +36,12 @@ final class OriginGuard implements ServerInterceptor {
             public void onMessage(Q request) {
                 if (forgery.isEmpty()) {
                     forgery = tls.findForgery(session, sender((Message) request));
-                    forgery.map(Status.PERMISSION_DENIED::withDescription)
-                            .ifPresentOrElse(
-                                    refusal -> call.close(refusal, new Metadata()), () -> super.onMessage(request));
+                    if (forgery.isEmpty()) {
+                        super.onMessage(request);
+                    } else {
+                        call.close(Status.PERMISSION_DENIED.withDescription(forgery.get()), new Metadata());
+                        super.onCancel(); // a stream must not send the responses to its earlier requests any more
+                    }
                 }
             }
 

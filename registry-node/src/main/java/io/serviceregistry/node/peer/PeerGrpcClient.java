@@ -12,7 +12,8 @@ import io.serviceregistry.node.service.PeerStatuses;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.proto.peer.v1.CurrentTermRequest;
-import io.serviceregistry.proto.peer.v1.CurrentTermResponse;
+import io.serviceregistry.proto.peer.v1.ExchangeRequest;
+import io.serviceregistry.proto.peer.v1.ExchangeResponse;
 import io.serviceregistry.proto.peer.v1.ForwardRequest;
 import io.serviceregistry.proto.peer.v1.Origin;
 import io.serviceregistry.proto.peer.v1.PeerServiceGrpc;
@@ -58,28 +59,28 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
     @Override
     public CompletableFuture<List<ForwardedOutcome>> forward(
             String nodeId, List<ForwardedCommand> commands, Duration timeout) {
-        ForwardRequest.Builder request = ForwardRequest.newBuilder().setOrigin(origin);
+        ForwardRequest.Builder request = ForwardRequest.newBuilder();
         commands.forEach(command -> request.addCommands(PeerMapper.toSchema(command)));
-        return call(nodeId, PeerServiceGrpc.getForwardMethod(), request.build(), timeout)
-                .thenApply(response -> response.getOutcomesList().stream()
+        return exchange(nodeId, ExchangeRequest.newBuilder().setForward(request), timeout)
+                .thenApply(response -> response.getForward().getOutcomesList().stream()
                         .map(PeerMapper::fromSchema)
                         .toList());
     }
 
     @Override
     public CompletableFuture<ReadIndexAnswer> readIndex(String nodeId, long term, Duration timeout) {
-        ReadIndexRequest request =
-                ReadIndexRequest.newBuilder().setOrigin(origin).setTerm(term).build();
-        return call(nodeId, PeerServiceGrpc.getReadIndexMethod(), request, timeout)
-                .thenApply(PeerMapper::fromSchema);
+        ReadIndexRequest.Builder request = ReadIndexRequest.newBuilder().setTerm(term);
+        return exchange(nodeId, ExchangeRequest.newBuilder().setReadIndex(request), timeout)
+                .thenApply(response -> PeerMapper.fromSchema(response.getReadIndex()));
     }
 
     @Override
     public CompletableFuture<Long> currentTerm(String nodeId, Duration timeout) {
-        CurrentTermRequest request =
-                CurrentTermRequest.newBuilder().setOrigin(origin).build();
-        return call(nodeId, PeerServiceGrpc.getCurrentTermMethod(), request, timeout)
-                .thenApply(CurrentTermResponse::getTerm);
+        return exchange(
+                        nodeId,
+                        ExchangeRequest.newBuilder().setCurrentTerm(CurrentTermRequest.getDefaultInstance()),
+                        timeout)
+                .thenApply(response -> response.getCurrentTerm().getTerm());
     }
 
     @Override
@@ -116,11 +117,20 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
     }
 
     <Q, R> CompletableFuture<R> call(String nodeId, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        return withLink(nodeId, link -> link.call(method, request, timeout));
+    }
+
+    private CompletableFuture<ExchangeResponse> exchange(
+            String nodeId, ExchangeRequest.Builder request, Duration timeout) {
+        return withLink(nodeId, link -> link.exchange(request.setOrigin(origin), timeout));
+    }
+
+    private <R> CompletableFuture<R> withLink(String nodeId, Function<PeerLink, CompletableFuture<R>> call) {
         Optional<Address> address = addresses.apply(nodeId);
         return address.isEmpty()
                 ? CompletableFuture.failedFuture(
                         new IllegalArgumentException("nodeId: " + nodeId + " (expected: a member)"))
-                : link(nodeId, address.get()).call(method, request, timeout);
+                : call.apply(link(nodeId, address.get()));
     }
 
     /** Nodes call each other many times a second: a link that is there is found without a lock. */

@@ -1,6 +1,8 @@
 package io.serviceregistry.node.peer;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.codec.CorruptLogException;
 import io.serviceregistry.node.config.Cluster;
@@ -12,6 +14,9 @@ import io.serviceregistry.node.replication.Peers.ForwardedOutcome;
 import io.serviceregistry.node.service.NodeStatus;
 import io.serviceregistry.proto.peer.v1.CurrentTermRequest;
 import io.serviceregistry.proto.peer.v1.CurrentTermResponse;
+import io.serviceregistry.proto.peer.v1.ExchangeError;
+import io.serviceregistry.proto.peer.v1.ExchangeRequest;
+import io.serviceregistry.proto.peer.v1.ExchangeResponse;
 import io.serviceregistry.proto.peer.v1.ForwardRequest;
 import io.serviceregistry.proto.peer.v1.ForwardResponse;
 import io.serviceregistry.proto.peer.v1.Origin;
@@ -24,7 +29,9 @@ import io.serviceregistry.proto.peer.v1.StateDigestRequest;
 import io.serviceregistry.proto.peer.v1.StateDigestResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,52 +65,28 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     }
 
     @Override
+    public StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> observer) {
+        return ExchangeServerStream.open((ServerCallStreamObserver<ExchangeResponse>) observer, cluster, this::execute);
+    }
+
+    @Override
     public void forward(ForwardRequest request, StreamObserver<ForwardResponse> observer) {
-        if (refused(request.getOrigin(), observer)) {
-            return;
+        if (!refused(request.getOrigin(), observer)) {
+            answer(observer, submit(request.getOrigin(), request));
         }
-        List<ForwardedCommand> commands = new ArrayList<>(request.getCommandsCount());
-        try {
-            // All of them before the first is handed on: a batch that is not understood is refused whole.
-            request.getCommandsList().forEach(command -> commands.add(PeerMapper.fromSchema(command)));
-        } catch (CorruptLogException e) {
-            LOG.error(
-                    "Refused writes forwarded by {}, which this version does not understand",
-                    request.getOrigin().getNodeId(),
-                    e);
-            observer.onError(
-                    Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
-            return;
-        }
-        List<CompletableFuture<ForwardedOutcome>> outcomes = new ArrayList<>(commands.size());
-        commands.forEach(command -> outcomes.add(writes.submitForwarded(command)));
-        answer(
-                observer,
-                CompletableFuture.allOf(outcomes.toArray(new CompletableFuture<?>[0]))
-                        .thenApply(all -> {
-                            ForwardResponse.Builder response = ForwardResponse.newBuilder();
-                            outcomes.forEach(outcome -> response.addOutcomes(PeerMapper.toSchema(outcome.join())));
-                            return response.build();
-                        }));
     }
 
     @Override
     public void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> observer) {
         if (!refused(request.getOrigin(), observer)) {
-            answer(
-                    observer,
-                    readIndexes
-                            .readIndex(request.getOrigin().getNodeId(), request.getTerm())
-                            .thenApply(PeerMapper::toSchema));
+            answer(observer, commitIndex(request.getOrigin(), request));
         }
     }
 
     @Override
     public void currentTerm(CurrentTermRequest request, StreamObserver<CurrentTermResponse> observer) {
         if (!refused(request.getOrigin(), observer)) {
-            observer.onNext(
-                    CurrentTermResponse.newBuilder().setTerm(consensus.term()).build());
-            observer.onCompleted();
+            answer(observer, term());
         }
     }
 
@@ -127,6 +110,59 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         }
     }
 
+    /** Never completes exceptionally. Only the outer origin has been checked against the certificate. */
+    private CompletableFuture<ExchangeResponse> execute(ExchangeRequest request) {
+        ExchangeResponse.Builder response = ExchangeResponse.newBuilder().setId(request.getId());
+        CompletableFuture<ExchangeResponse.Builder> result = switch (request.getRequestCase()) {
+            case FORWARD -> submit(request.getOrigin(), request.getForward()).thenApply(response::setForward);
+            case READ_INDEX ->
+                commitIndex(request.getOrigin(), request.getReadIndex()).thenApply(response::setReadIndex);
+            case CURRENT_TERM -> term().thenApply(response::setCurrentTerm);
+            case REQUEST_NOT_SET ->
+                CompletableFuture.failedFuture(Status.UNIMPLEMENTED
+                        .withDescription("unknown kind of request")
+                        .asRuntimeException());
+        };
+        return result.handle((done, failure) -> {
+            if (failure != null) {
+                Status status = status(failure);
+                response.setError(ExchangeError.newBuilder()
+                        .setCode(status.getCode().value())
+                        .setDescription(Objects.requireNonNullElse(status.getDescription(), "")));
+            }
+            return response.build();
+        });
+    }
+
+    private CompletableFuture<ForwardResponse> submit(Origin origin, ForwardRequest request) {
+        List<ForwardedCommand> commands = new ArrayList<>(request.getCommandsCount());
+        try {
+            // All of them before the first is handed on: a batch that is not understood is refused whole.
+            request.getCommandsList().forEach(command -> commands.add(PeerMapper.fromSchema(command)));
+        } catch (CorruptLogException e) {
+            LOG.error("Refused writes forwarded by {}, which this version does not understand", origin.getNodeId(), e);
+            return CompletableFuture.failedFuture(
+                    Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
+        }
+        List<CompletableFuture<ForwardedOutcome>> outcomes = new ArrayList<>(commands.size());
+        commands.forEach(command -> outcomes.add(writes.submitForwarded(command)));
+        return CompletableFuture.allOf(outcomes.toArray(new CompletableFuture<?>[0]))
+                .thenApply(all -> {
+                    ForwardResponse.Builder response = ForwardResponse.newBuilder();
+                    outcomes.forEach(outcome -> response.addOutcomes(PeerMapper.toSchema(outcome.join())));
+                    return response.build();
+                });
+    }
+
+    private CompletableFuture<ReadIndexResponse> commitIndex(Origin origin, ReadIndexRequest request) {
+        return readIndexes.readIndex(origin.getNodeId(), request.getTerm()).thenApply(PeerMapper::toSchema);
+    }
+
+    private CompletableFuture<CurrentTermResponse> term() {
+        return CompletableFuture.completedFuture(
+                CurrentTermResponse.newBuilder().setTerm(consensus.term()).build());
+    }
+
     private boolean refused(Origin origin, StreamObserver<?> observer) {
         return refused(cluster, origin, observer);
     }
@@ -144,12 +180,21 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     private static <R> void answer(StreamObserver<R> observer, CompletableFuture<R> answer) {
         var unused = answer.whenComplete((response, failure) -> {
             if (failure != null) {
-                LOG.error("A call of another node failed in a way that nobody expected", failure);
-                observer.onError(Status.INTERNAL.asRuntimeException());
+                observer.onError(status(failure).asRuntimeException());
+
             } else {
                 observer.onNext(response);
                 observer.onCompleted();
             }
         });
+    }
+
+    private static Status status(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof StatusRuntimeException rejected) {
+            return rejected.getStatus();
+        }
+        LOG.error("A call of another node failed in a way that nobody expected", failure);
+        return Status.INTERNAL;
     }
 }

@@ -11,11 +11,15 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.door.CurrentContext;
 import io.serviceregistry.node.door.GrpcPort;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.tls.Tls;
+import io.serviceregistry.proto.peer.v1.ExchangeRequest;
+import io.serviceregistry.proto.peer.v1.ExchangeResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +48,7 @@ final class PeerLink {
     private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
     private final ManagedChannel channel;
+    private final Exchanges exchanges;
     private final boolean dialsTls;
     private final Clock clock;
     private final Object lock = new Object();
@@ -65,7 +70,10 @@ final class PeerLink {
         } else {
             builder.usePlaintext();
         }
+        EventLoop loop = GrpcPort.OF_NODES.nextLoop();
         this.channel = builder.nameResolverFactory(PeerResolver.of(address))
+                .eventLoopGroup(loop)
+                .channelType(NioSocketChannel.class)
                 .intercept(RecipientGuard.addressedTo(nodeId))
                 .directExecutor() // whoever waits for an answer hands over by itself
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectWithin.toMillis()))
@@ -78,12 +86,18 @@ final class PeerLink {
                 .build();
         this.clock = clock;
         this.reconnectedAtNanos = clock.monotonicNanos();
+        this.exchanges = new Exchanges(this, loop);
+        followState(channel.getState(false));
+    }
+
+    /** Makes a call on a long-lived stream. The caller must not use {@code request} afterwards. */
+    CompletableFuture<ExchangeResponse> exchange(ExchangeRequest.Builder request, Duration timeout) {
+        checkConnection();
+        return exchanges.call(request, timeout);
     }
 
     <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        long startNanos = clock.monotonicNanos();
-        reconnect(startNanos);
-        leaveSilence(startNanos);
+        checkConnection();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
         CompletableFuture<R> answer = new CompletableFuture<>();
         ClientCalls.asyncUnaryCall(newCall(method, options), request, new StreamObserver<R>() {
@@ -95,9 +109,7 @@ final class PeerLink {
 
             @Override
             public void onError(Throwable failure) {
-                if (Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE) {
-                    answered(); // there is no connection to leave
-                }
+                failed(Status.fromThrowable(failure));
                 answer.completeExceptionally(failure);
             }
 
@@ -112,7 +124,7 @@ final class PeerLink {
     }
 
     /** Of this node itself: a call takes the end of the {@link Context} it is made in, and many are for others than who is served there. */
-    private <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+    <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         Context served = Context.ROOT.attach();
         try {
             return channel.newCall(method, options);
@@ -123,6 +135,24 @@ final class PeerLink {
 
     void close() {
         channel.shutdownNow();
+    }
+
+    /** The channel leaves READY when its connection breaks, gets a GOAWAY because of its age, or is given up as silent. */
+    private void followState(ConnectivityState state) {
+        if (state != ConnectivityState.SHUTDOWN) {
+            channel.notifyWhenStateChanged(state, () -> {
+                if (state == ConnectivityState.READY) {
+                    exchanges.connectionLeft();
+                }
+                followState(channel.getState(false));
+            });
+        }
+    }
+
+    private void checkConnection() {
+        long nowNanos = clock.monotonicNanos();
+        reconnect(nowNanos);
+        leaveSilence(nowNanos);
     }
 
     private void reconnect(long nowNanos) {
@@ -138,7 +168,13 @@ final class PeerLink {
         channel.resetConnectBackoff();
     }
 
-    private void answered() {
+    void failed(Status status) {
+        if (status.getCode() == Status.Code.UNAVAILABLE) {
+            answered(); // there is no connection to leave
+        }
+    }
+
+    void answered() {
         synchronized (lock) {
             silentSinceNanos = null;
         }
