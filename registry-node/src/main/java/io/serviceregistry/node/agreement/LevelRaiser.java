@@ -69,6 +69,11 @@ public final class LevelRaiser implements LeaderDuty {
     }
 
     @Override
+    public boolean awaitsPeers() {
+        return round != null;
+    }
+
+    @Override
     public void endTerm() {
         round = null;
     }

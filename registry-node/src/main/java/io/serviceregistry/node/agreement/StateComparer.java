@@ -48,6 +48,11 @@ public final class StateComparer implements LeaderDuty {
     }
 
     @Override
+    public boolean awaitsPeers() {
+        return round != null;
+    }
+
+    @Override
     public void endTerm() {
         round = null;
     }

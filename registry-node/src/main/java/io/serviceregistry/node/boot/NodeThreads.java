@@ -1,5 +1,6 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.door.GrpcPort;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.replica.ReplicaThreads;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -133,7 +134,7 @@ record NodeThreads(
     }
 
     ReplicaThreads ofReplica() {
-        return new ReplicaThreads(timer, completions, watchMarks, watchFanout);
+        return new ReplicaThreads(timer, completions, GrpcPort::currentLoop, watchMarks, watchFanout);
     }
 
     void shutdownNow() {

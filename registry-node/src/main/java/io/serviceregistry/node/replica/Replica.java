@@ -59,9 +59,10 @@ public final class Replica {
                 settings.writes(),
                 clock,
                 threads.timer(),
-                threads.completions());
+                threads.completions(),
+                threads.loops());
         this.renewals = new RenewalBatcher(writes);
-        this.readIndexes = new ReadIndexLeader(consensus, peers, settings.readAttempt());
+        this.readIndexes = new ReadIndexLeader(consensus, peers, settings.readAttempt(), clock, threads.timer());
         this.barrier = new CoalescedReadBarrier(
                 consensus,
                 readIndexes,
@@ -71,6 +72,7 @@ public final class Replica {
                 clock,
                 threads.timer(),
                 threads.completions(),
+                threads.loops(),
                 settings.readAttempt());
         state.reports().tell(writes::wake, () -> barrier.ageMillis().isPresent());
     }

@@ -6,8 +6,6 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.Peers.ReadIndexAnswer;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -23,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * true before the read arrived. A round asks the leader of the present term how far the log is committed ({@link
  * ReadIndexLeader}); in doubt it asks again, and after {@link #READ_INDEX_ATTEMPTS} doubts it writes a barrier into the log,
  * which is always right. Then it waits until this node has applied that far.
+ *
+ * <p>Reads are completed on their {@link EventLoops}, with one task for each loop. The next round starts behind that task, so a busy node
+ * makes larger rounds, and an idle node waits for nothing.
  */
 public final class CoalescedReadBarrier implements ReadBarrier {
     static final int READ_INDEX_ATTEMPTS = 3;
@@ -30,6 +31,9 @@ public final class CoalescedReadBarrier implements ReadBarrier {
     private static final long RETRY_MILLIS = 10;
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
     private static final Duration ROUND_BUDGET = Duration.ofSeconds(30);
+
+    /** The longest that a round waits for the event loops of the previous round: one that is stuck must not hold up the others. */
+    static final Duration MAX_START_DELAY = Duration.ofMillis(50);
 
     private final ConsensusView consensus;
     private final ReadIndexLeader ownReadIndex;
@@ -39,6 +43,8 @@ public final class CoalescedReadBarrier implements ReadBarrier {
     private final Clock clock;
     private final ScheduledExecutorService timer;
     private final Executor executor;
+    private final EventLoops loops;
+    private final Deadlines deadlines;
     private final Duration attemptTimeout;
     private final Object lock = new Object();
     private @Nullable Round gathering;
@@ -57,6 +63,7 @@ public final class CoalescedReadBarrier implements ReadBarrier {
             Clock clock,
             ScheduledExecutorService timer,
             Executor executor,
+            EventLoops loops,
             Duration attemptTimeout) {
         this.consensus = consensus;
         this.ownReadIndex = ownReadIndex;
@@ -66,28 +73,33 @@ public final class CoalescedReadBarrier implements ReadBarrier {
         this.clock = clock;
         this.timer = timer;
         this.executor = executor;
+        this.loops = loops;
+        this.deadlines = new Deadlines(clock, timer);
         this.attemptTimeout = attemptTimeout;
     }
 
     @Override
     public CompletableFuture<CatalogView> await(Duration budget) {
         CompletableFuture<CatalogView> read = new CompletableFuture<>();
-        var deadline = timer.schedule(
-                () -> read.completeExceptionally(new NoQuorumException("no majority confirmed the read in time")),
-                budget.toNanos(),
-                TimeUnit.NANOSECONDS);
-        var unused = read.whenComplete((view, failure) -> deadline.cancel(false));
+        deadlines.add(
+                read,
+                budget,
+                () -> read.completeExceptionally(new NoQuorumException("no majority confirmed the read in time")));
+        Executor loop = loops.current();
         boolean start;
         synchronized (lock) {
             if (gathering == null) {
                 gathering = new Round();
             }
-            gathering.reads.add(read);
-            start = !underWay;
+            // Each loop starts the round itself, so that a loop that is stuck does not hold up the others.
+            start = gathering.reads.add(read, loop) && !underWay;
         }
-        if (start) {
+        if (start && loop != null) {
+            loop.execute(this::startNext); // behind the other requests that this loop has already received
+        } else if (start) {
             startNext();
         }
+
         return read;
     }
 
@@ -127,33 +139,32 @@ public final class CoalescedReadBarrier implements ReadBarrier {
 
     /** Reads that are confirmed together. */
     private final class Round {
-        private final List<CompletableFuture<CatalogView>> reads = new ArrayList<>();
+        private final CompletionBatch<CompletableFuture<CatalogView>> reads = new CompletionBatch<>(executor);
+        private final CompletableFuture<Void> started = new CompletableFuture<>();
         private long startedAtNanos;
         private int doubts;
 
         private void start() {
+            started.complete(null);
             startedAtNanos = clock.monotonicNanos();
             attempt();
         }
 
         private void attempt() {
-            if (reads.stream().allMatch(CompletableFuture::isDone)) {
+            if (reads.allMatch(CompletableFuture::isDone)) {
                 finish(null); // every reader has given up
                 return;
             }
-            var unused = confirm()
-                    .whenCompleteAsync(
-                            (index, failure) -> {
-                                if (failure == null && index != null) {
-                                    awaitApplied(index);
-                                } else {
-                                    doubts++;
-                                    allDoubts.increment();
-                                    var retry = timer.schedule(
-                                            () -> executor.execute(this::attempt), RETRY_MILLIS, TimeUnit.MILLISECONDS);
-                                }
-                            },
-                            executor);
+            var unused = confirm().whenComplete((index, failure) -> {
+                if (failure == null && index != null) {
+                    awaitApplied(index);
+                } else {
+                    doubts++;
+                    allDoubts.increment();
+                    var retry =
+                            timer.schedule(() -> executor.execute(this::attempt), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                }
+            });
         }
 
         /** The index up to which this node must have applied; null means: ask again. */
@@ -190,9 +201,9 @@ public final class CoalescedReadBarrier implements ReadBarrier {
         private void awaitApplied(long index) {
             CompletableFuture<CatalogView> applied = views.awaitIndex(index);
             if (!applied.isDone()) {
-                var late = timer.schedule(() -> applied.cancel(false), ROUND_BUDGET.toMillis(), TimeUnit.MILLISECONDS);
-                var unused = applied.whenComplete((view, failure) -> late.cancel(false));
+                deadlines.add(applied, ROUND_BUDGET, () -> applied.cancel(false));
             }
+
             var unused = applied.whenComplete((view, failure) -> finish(failure == null ? view : null));
         }
 
@@ -202,17 +213,23 @@ public final class CoalescedReadBarrier implements ReadBarrier {
                 confirmed = true;
                 confirmedRounds.increment();
             }
+            Round next;
             synchronized (lock) {
                 underWay = false;
+                next = gathering;
             }
-            startNext();
-            for (CompletableFuture<CatalogView> read : reads) {
-                if (view != null) {
-                    read.complete(view);
-                } else {
-                    read.completeExceptionally(new NoQuorumException("this node does not catch up"));
-                }
+            if (next != null) {
+                deadlines.add(next.started, MAX_START_DELAY, CoalescedReadBarrier.this::startNext);
             }
+            reads.complete(
+                    read -> {
+                        if (view != null) {
+                            read.complete(view);
+                        } else {
+                            read.completeExceptionally(new NoQuorumException("this node does not catch up"));
+                        }
+                    },
+                    CoalescedReadBarrier.this::startNext);
         }
     }
 }

@@ -64,13 +64,16 @@ final class Forwarder {
         CompletableFuture<List<ForwardedOutcome>> answer = peers.forward(leader, commands, config.forwardTimeout());
         Batch batch = new Batch(leader, nowNanos, answer);
         inFlight.add(batch);
-        answer.whenCompleteAsync(
-                (outcomes, failure) -> {
-                    inFlight.remove(batch);
-                    lanes.signal();
-                    complete(writes, outcomes, failure);
-                },
-                completions);
+        CompletionBatch<Integer> callers = CompletionBatch.ofWrites(writes, completions);
+        var unused = answer.whenComplete((outcomes, failure) -> {
+            inFlight.remove(batch);
+            if (!lanes.isEmpty()) {
+                lanes.signal();
+            }
+            callers.complete(
+                    i -> complete(writes.get(i), failure == null && i < outcomes.size() ? outcomes.get(i) : null));
+        });
+
         return true;
     }
 
@@ -93,19 +96,13 @@ final class Forwarder {
         return false;
     }
 
-    private void complete(
-            List<PendingWrite> writes, @Nullable List<ForwardedOutcome> outcomes, @Nullable Throwable failure) {
-        for (int i = 0; i < writes.size(); i++) {
-            if (failure != null || outcomes == null || i >= outcomes.size()) {
-                // The call was sent and not answered: nobody here can say what became of it.
-                onFailure.accept(writes.get(i), new IndeterminateOutcomeException("the leader did not answer"));
-            } else {
-                complete(writes.get(i), outcomes.get(i));
-            }
+    private void complete(PendingWrite write, @Nullable ForwardedOutcome outcome) {
+        if (outcome == null) {
+            // The call was sent and not answered: nobody here can say what became of it.
+            onFailure.accept(write, new IndeterminateOutcomeException("the leader did not answer"));
+            return;
         }
-    }
 
-    private void complete(PendingWrite write, ForwardedOutcome outcome) {
         Result result = outcome.result();
         if (result != null) {
             write.complete(result);

@@ -26,6 +26,9 @@ final class Lanes {
     private final LaneLimits limits;
     private final Semaphore work = new Semaphore(0);
 
+    /** The writes in all lanes. Guarded by {@link #lanes}. */
+    private int waiting;
+
     Lanes(LaneLimits limits) {
         this.limits = limits;
         for (Lane lane : Lane.values()) {
@@ -33,18 +36,25 @@ final class Lanes {
         }
     }
 
-    /** Takes a write in, or refuses because its lane is full. */
+    /**
+     * Takes a write in, or refuses because its lane is full. Only the first waiting write signals: a thread that leaves writes in the lanes
+     * is signalled when its round completes, and polls meanwhile.
+     */
     boolean offer(PendingWrite write) {
+        boolean first;
         synchronized (lanes) {
             Queued queued = queue(write.lane());
             if (queued.writes.size() >= limits.commands() || queued.bytes + write.bytes() > limits.bytes()) {
                 queued.shed++;
                 return false;
             }
+            first = waiting++ == 0;
             queued.writes.add(write);
             queued.bytes += write.bytes();
         }
-        signal();
+        if (first) {
+            signal();
+        }
         return true;
     }
 
@@ -68,6 +78,7 @@ final class Lanes {
                         }
                     }
                     queued.writes.remove();
+                    waiting--;
                     queued.bytes -= next.bytes();
                 }
             }
@@ -78,12 +89,7 @@ final class Lanes {
     /** True when no write waits. */
     boolean isEmpty() {
         synchronized (lanes) {
-            for (Queued queued : lanes.values()) {
-                if (!queued.writes.isEmpty()) {
-                    return false;
-                }
-            }
-            return true;
+            return waiting == 0;
         }
     }
 

@@ -34,6 +34,11 @@ public interface LeaderDuty {
         return false;
     }
 
+    /** Returns true while it polls for responses of other nodes. Otherwise an idle leader without leases calls it only once a second. */
+    default boolean awaitsPeers() {
+        return false;
+    }
+
     /**
      * True for a duty that goes on while this node's state counts as wrong: what it proposes does not follow from the state.
      */

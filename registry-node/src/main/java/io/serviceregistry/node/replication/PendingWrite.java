@@ -8,6 +8,8 @@ import io.serviceregistry.node.core.command.RenewLeases;
 import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command on its way into the log, through one attempt or several. Thread-safe: the first end wins.
@@ -20,6 +22,7 @@ final class PendingWrite {
     private final int bytes;
     private final boolean forwarded;
     private final long deadlineNanos;
+    private final @Nullable Executor loop;
     private final CompletableFuture<Result> done = new CompletableFuture<>();
     private boolean inFlight;
     private boolean mayBeInLog;
@@ -30,13 +33,21 @@ final class PendingWrite {
      *
      * @param forwarded true when another node tries again, not this one
      * @param deadlineNanos on the node's monotonic clock
+     * @param loop the event loop of the caller, or null if it has none
      */
-    PendingWrite(Lane lane, LoggedCommand command, int bytes, boolean forwarded, long deadlineNanos) {
+    PendingWrite(
+            Lane lane,
+            LoggedCommand command,
+            int bytes,
+            boolean forwarded,
+            long deadlineNanos,
+            @Nullable Executor loop) {
         this.lane = lane;
         this.command = command;
         this.bytes = bytes;
         this.forwarded = forwarded;
         this.deadlineNanos = deadlineNanos;
+        this.loop = loop;
     }
 
     Lane lane() {
@@ -53,6 +64,11 @@ final class PendingWrite {
 
     long deadlineNanos() {
         return deadlineNanos;
+    }
+
+    @Nullable
+    Executor loop() {
+        return loop;
     }
 
     CompletableFuture<Result> done() {

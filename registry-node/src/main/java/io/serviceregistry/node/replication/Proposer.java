@@ -5,7 +5,6 @@ import io.serviceregistry.node.core.command.BeginTerm;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.Entry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -60,6 +59,10 @@ final class Proposer {
     private long dutiesAtNanos;
     private long proposedAtNanos;
     private long nudgedAtNanos;
+    private boolean lastEntryWasEmpty;
+
+    /** True if a duty may be waiting for an entry in flight. Set before {@link #inFlight} is read, so that no signal is missed. */
+    private volatile boolean dutiesWait;
 
     Proposer(
             Replicator replicator,
@@ -96,11 +99,13 @@ final class Proposer {
         CatalogView view = views.current();
         StateImage image = view.image();
         long timeMillis = clock.read(image.timeMillis(), nowNanos);
+        boolean hasMore = hasMore();
+        dutiesWait = hasMore || nowNanos - dutiesAtNanos >= config.tick().toNanos();
         if (inFlight.get() >= config.maxInFlight()) {
             nudge(nowNanos);
             return false;
         }
-        if (gathers(nowNanos)) {
+        if (!hasMore && gathers(nowNanos)) {
             return false;
         }
         if (!consensus.isTrusted()) {
@@ -113,7 +118,7 @@ final class Proposer {
         writes.forEach(write -> commands.add(write.command()));
         addDuties(view, timeMillis, nowNanos, duty -> true, commands);
         if (commands.isEmpty() && nowNanos - proposedAtNanos < timeEntryNanos(image)) {
-            return duties.stream().anyMatch(LeaderDuty::hasMore);
+            return hasMore();
         }
         proposedAtNanos = nowNanos;
         boolean dated = !commands.isEmpty() && image.featureLevel() >= FeatureLevel.RIGHTS;
@@ -121,15 +126,47 @@ final class Proposer {
         return true;
     }
 
-    private boolean delaysWrites(CatalogView view) {
-        return duties.stream().anyMatch(duty -> duty.delaysWrites(view));
+    /**
+     * Returns how long the thread may sleep if no write waits: a tick, or until the next idle entry if there is nothing to time. While a
+     * lease exists, the clock must be read every tick, because that limits what a pause of the process takes from the lease.
+     */
+    long planSleep(long nowNanos) {
+        long tickNanos = config.tick().toNanos();
+        // In this order: an entry that is no longer in flight is in the view.
+        boolean idle = leads
+                && lastEntryWasEmpty
+                && inFlight.get() == 0
+                && views.current().image().leases().isEmpty()
+                && duties.stream().noneMatch(LeaderDuty::awaitsPeers);
+        if (!idle) {
+            return tickNanos;
+        }
+        long sleepNanos = Math.max(tickNanos, proposedAtNanos + IDLE_ENTRY_NANOS - nowNanos);
+        clock.expectSleep(sleepNanos);
+        return sleepNanos;
     }
 
-    /** Not while a duty has more than an entry takes. */
+    private boolean delaysWrites(CatalogView view) {
+        for (LeaderDuty duty : duties) {
+            if (duty.delaysWrites(view)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** True while a duty has more than an entry takes. */
+    private boolean hasMore() {
+        for (LeaderDuty duty : duties) {
+            if (duty.hasMore()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean gathers(long nowNanos) {
-        return inFlight.get() > 0
-                && nowNanos - proposedAtNanos < WriteConfig.GATHER_NANOS
-                && duties.stream().noneMatch(LeaderDuty::hasMore);
+        return inFlight.get() > 0 && nowNanos - proposedAtNanos < WriteConfig.GATHER_NANOS;
     }
 
     /**
@@ -172,6 +209,7 @@ final class Proposer {
     private void begin(long newTerm, long nowNanos) {
         leads = true;
         begun = false;
+        lastEntryWasEmpty = false;
         term = newTerm;
         inFlight = new AtomicInteger();
         // A monotonic clock may show any number, so «never» is told by flags or set here.
@@ -234,27 +272,23 @@ final class Proposer {
     private void propose(Entry entry, List<PendingWrite> writes, int offset) {
         entries.increment();
         commandsInThem.add(entry.commands().size());
+        lastEntryWasEmpty = entry.commands().isEmpty();
+        CompletionBatch<Integer> callers = CompletionBatch.ofWrites(writes, completions);
         AtomicInteger room = inFlight;
         room.incrementAndGet();
-        replicator
-                .propose(entry)
-                .whenCompleteAsync(
-                        (results, failure) -> {
-                            room.decrementAndGet();
-                            lanes.signal();
-                            complete(writes, offset, results, failure);
-                        },
-                        completions);
-    }
-
-    private void complete(
-            List<PendingWrite> writes, int offset, @Nullable List<Result> results, @Nullable Throwable failure) {
-        for (int i = 0; i < writes.size(); i++) {
-            if (failure == null && results != null) {
-                writes.get(i).complete(results.get(offset + i));
-            } else {
-                onFailure.accept(writes.get(i), failure);
+        // Runs on the thread of apply, or under a lock of the log: it only hands over.
+        var unused = replicator.propose(entry).whenComplete((results, failure) -> {
+            room.decrementAndGet();
+            if (dutiesWait || !lanes.isEmpty()) {
+                lanes.signal();
             }
-        }
+            callers.complete(i -> {
+                if (failure == null) {
+                    writes.get(i).complete(results.get(offset + i));
+                } else {
+                    onFailure.accept(writes.get(i), failure);
+                }
+            });
+        });
     }
 }

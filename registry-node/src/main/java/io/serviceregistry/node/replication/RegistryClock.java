@@ -15,6 +15,7 @@ final class RegistryClock {
     private long timeMillis;
     private long fractionNanos;
     private long readAtNanos;
+    private long sleepNanos;
 
     RegistryClock(long tickNanos) {
         this.maxStepNanos = 2 * tickNanos;
@@ -24,12 +25,19 @@ final class RegistryClock {
     void start(long appliedMillis, long nowNanos) {
         timeMillis = appliedMillis;
         fractionNanos = 0;
+        sleepNanos = 0;
         readAtNanos = nowNanos;
     }
 
-    /** Reads the time; to be called once a tick at least. */
+    /** Lets the next reading count a planned sleep, which is not a pause. Only to be called while no lease exists. */
+    void expectSleep(long nanos) {
+        sleepNanos = nanos;
+    }
+
+    /** Reads the time; to be called once a tick at least, except after {@link #expectSleep}. */
     long read(long appliedMillis, long nowNanos) {
-        fractionNanos += Math.min(nowNanos - readAtNanos, maxStepNanos);
+        fractionNanos += Math.min(nowNanos - readAtNanos, maxStepNanos + sleepNanos);
+        sleepNanos = 0;
         readAtNanos = nowNanos;
         timeMillis += fractionNanos / NANOS_PER_MILLI;
         fractionNanos %= NANOS_PER_MILLI;

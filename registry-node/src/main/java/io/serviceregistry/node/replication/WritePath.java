@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +26,9 @@ public final class WritePath implements Writes {
     /** While writes wait: nobody signals that they have gathered for long enough. */
     private static final long LOOK_AGAIN_NANOS = WriteConfig.GATHER_NANOS / 2;
 
+    /** A follower is signalled by a write and by a change of the leader. It polls only as a safety net. */
+    private static final long FOLLOWER_SLEEP_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final Lanes lanes;
     private final Proposer proposer;
     private final Forwarder forwarder;
@@ -34,6 +36,8 @@ public final class WritePath implements Writes {
     private final ConsensusView consensus;
     private final Clock clock;
     private final ScheduledExecutorService timer;
+    private final Deadlines deadlines;
+    private final EventLoops loops;
     private final WriteConfig config;
     private volatile boolean stopping;
 
@@ -46,7 +50,8 @@ public final class WritePath implements Writes {
             WriteConfig config,
             Clock clock,
             ScheduledExecutorService timer,
-            Executor completions) {
+            Executor completions,
+            EventLoops loops) {
         this.lanes = new Lanes(config.lanes());
         this.proposer = new Proposer(
                 replicator, consensus, views, lanes, duties, config, clock::wallMillis, completions, this::onFailure);
@@ -55,6 +60,8 @@ public final class WritePath implements Writes {
         this.consensus = consensus;
         this.clock = clock;
         this.timer = timer;
+        this.deadlines = new Deadlines(clock, timer);
+        this.loops = loops;
         this.config = config;
     }
 
@@ -92,12 +99,21 @@ public final class WritePath implements Writes {
         return proposer.commandsProposed();
     }
 
-    /** One turn of the thread that proposes; waits for a tick at most. */
+    /** One turn of the thread that proposes. If there is nothing to do, it waits for a signal or for the next duty. */
     public void turn() throws InterruptedException {
         if (!work()) {
-            long tickNanos = config.tick().toNanos();
-            lanes.awaitSignal(lanes.isEmpty() ? tickNanos : Math.min(tickNanos, LOOK_AGAIN_NANOS));
+            lanes.awaitSignal(planSleep());
         }
+    }
+
+    private long planSleep() {
+        long tickNanos = config.tick().toNanos();
+        if (stopping || !lanes.isEmpty()) {
+            return Math.min(tickNanos, LOOK_AGAIN_NANOS);
+        }
+        return consensus.role() == ConsensusView.Role.LEADER
+                ? proposer.planSleep(clock.monotonicNanos())
+                : Math.max(tickNanos, FOLLOWER_SLEEP_NANOS);
     }
 
     /** One turn without waiting; false when there was nothing to do. */
@@ -119,11 +135,13 @@ public final class WritePath implements Writes {
     /** Refuses new writes from callers; what waits goes on. */
     public void stop() {
         stopping = true;
+        wake();
     }
 
     private CompletableFuture<Result> submit(Lane lane, LoggedCommand command, Duration budget, boolean forwarded) {
         long deadlineNanos = clock.monotonicNanos() + budget.toNanos();
-        PendingWrite write = new PendingWrite(lane, command, replicator.sizeOf(command), forwarded, deadlineNanos);
+        PendingWrite write =
+                new PendingWrite(lane, command, replicator.sizeOf(command), forwarded, deadlineNanos, loops.current());
         if (stopping && !forwarded) {
             write.fail(Reason.STOPPING);
         } else if (budget.isZero() || budget.isNegative()) {
@@ -131,9 +149,7 @@ public final class WritePath implements Writes {
         } else if (!lanes.offer(write)) {
             write.fail(Reason.OVERLOADED);
         } else {
-            ScheduledFuture<?> deadline =
-                    timer.schedule(() -> write.fail(lateReason()), budget.toNanos(), TimeUnit.NANOSECONDS);
-            var unused = write.done().whenComplete((result, failure) -> deadline.cancel(false));
+            deadlines.add(write.done(), budget, () -> write.fail(lateReason()));
         }
         return write.done();
     }

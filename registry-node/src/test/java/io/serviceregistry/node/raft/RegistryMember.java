@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.model.ClusterSettings;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.replication.EventLoops;
 import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.replication.LaneLimits;
 import io.serviceregistry.node.replication.Peers;
@@ -42,8 +43,9 @@ final class RegistryMember implements AutoCloseable {
                 WriteConfig.of(Duration.ofMillis(50), LaneLimits.DEFAULT, ClusterSettings.DEFAULT),
                 clock,
                 member.timer(),
-                member.background());
-        this.readIndexes = new ReadIndexLeader(member.consensus(), peers, ATTEMPT);
+                member.background(),
+                EventLoops.NONE);
+        this.readIndexes = new ReadIndexLeader(member.consensus(), peers, ATTEMPT, clock, member.timer());
         this.barrier = barrier(member.consensus(), peers);
         this.proposer = new Thread(this::propose, id() + "-propose");
         proposer.setDaemon(true);
@@ -64,13 +66,14 @@ final class RegistryMember implements AutoCloseable {
     ReadBarrier barrier(ConsensusView consensus, Peers peers) {
         return new CoalescedReadBarrier(
                 consensus,
-                new ReadIndexLeader(consensus, peers, ATTEMPT),
+                new ReadIndexLeader(consensus, peers, ATTEMPT, clock, member.timer()),
                 peers,
                 writes,
                 member.views(),
                 clock,
                 member.timer(),
                 member.background(),
+                EventLoops.NONE,
                 ATTEMPT);
     }
 

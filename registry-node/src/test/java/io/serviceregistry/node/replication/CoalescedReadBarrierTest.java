@@ -17,10 +17,14 @@ import io.serviceregistry.node.testkit.ManualPeers;
 import io.serviceregistry.node.testkit.ManualReplicator;
 import io.serviceregistry.node.testkit.ManualScheduler;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -34,15 +38,17 @@ class CoalescedReadBarrierTest {
     private final ManualReplicator log = new ManualReplicator();
     private final ManualPeers peers = new ManualPeers();
     private final RecordingWrites writes = new RecordingWrites();
+    private @Nullable Executor currentLoop;
     private final CoalescedReadBarrier barrier = new CoalescedReadBarrier(
             consensus,
-            new ReadIndexLeader(consensus, peers, Duration.ofMillis(200)),
+            new ReadIndexLeader(consensus, peers, Duration.ofMillis(200), clock, scheduler),
             peers,
             writes,
             log.views(),
             clock,
             scheduler,
             scheduler,
+            () -> currentLoop,
             Duration.ofMillis(250));
 
     @Test
@@ -66,7 +72,7 @@ class CoalescedReadBarrierTest {
     void asksItselfWhenItLeads() {
         consensus.leads(3);
         CompletableFuture<CatalogView> read = barrier.await(BUDGET);
-        assertThat(peers.terms()).hasSize(2);
+        assertThat(peers.terms()).hasSize(1);
 
         peers.terms().get(0).answer().complete(3L);
         clock.runReady();
@@ -152,6 +158,112 @@ class CoalescedReadBarrierTest {
             assertThatThrownBy(read::join).hasCauseInstanceOf(NoQuorumException.class);
             barrier.await(BUDGET);
             assertThat(peers.readIndexes()).hasSize(2);
+        }
+    }
+
+    @Nested
+    class AnEventLoop {
+        private final ManualLoop loop = new ManualLoop();
+        private final ManualLoop other = new ManualLoop();
+
+        @Test
+        void startsOneRoundForTheReadsItHasReceivedAndCompletesThemInOneTask() {
+            List<CompletableFuture<CatalogView>> reads = List.of(loop.read(), loop.read());
+            assertThat(peers.readIndexes()).isEmpty();
+            loop.runNext();
+
+            answer(0, new ReadIndexAnswer.Index(0));
+            assertThat(reads).noneMatch(CompletableFuture::isDone);
+            loop.runNext();
+
+            assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
+        }
+
+        @Test
+        void startsTheNextRoundBehindItsResponses() {
+            var unused = loop.read();
+            loop.runNext();
+            CompletableFuture<CatalogView> late = loop.read();
+            answer(0, new ReadIndexAnswer.Index(0));
+
+            loop.runNext();
+            assertThat(peers.readIndexes()).hasSize(1);
+            loop.runNext();
+
+            assertThat(peers.readIndexes()).hasSize(2);
+            assertThat(late).isNotDone();
+        }
+
+        @Test
+        void thatIsStuckBeforeARoundDoesNotHoldUpOthers() {
+            var unused = loop.read();
+            CompletableFuture<CatalogView> read = other.read();
+
+            other.runNext();
+            answer(0, new ReadIndexAnswer.Index(0));
+            other.runNext();
+
+            assertThat(read).isCompleted();
+        }
+
+        @Test
+        void thatIsStuckAfterARoundDoesNotHoldUpOthers() {
+            var unused = loop.read();
+            loop.runNext();
+            CompletableFuture<CatalogView> read = other.read();
+
+            answer(0, new ReadIndexAnswer.Index(0));
+            clock.advance(CoalescedReadBarrier.MAX_START_DELAY);
+            answer(1, new ReadIndexAnswer.Index(0));
+            other.runNext();
+
+            assertThat(read).isCompleted();
+        }
+
+        @Test
+        void leavesABacklogToThePool() {
+            List<CompletableFuture<CatalogView>> reads = new ArrayList<>();
+            for (int i = 0; i < CompletionBatch.MAX_PER_LOOP + 10; i++) {
+                reads.add(loop.read());
+            }
+            loop.runNext();
+
+            answer(0, new ReadIndexAnswer.Index(0));
+
+            assertThat(reads).filteredOn(CompletableFuture::isDone).hasSize(10);
+        }
+    }
+
+    @Test
+    void eachReadOfARoundHasItsOwnDeadline() {
+        CompletableFuture<CatalogView> patient = barrier.await(BUDGET);
+        CompletableFuture<CatalogView> later = barrier.await(Duration.ofMillis(200));
+        CompletableFuture<CatalogView> hasty = barrier.await(Duration.ofMillis(100));
+
+        clock.advance(Duration.ofMillis(100));
+        assertThat(hasty).isCompletedExceptionally();
+        assertThat(later).isNotDone();
+        clock.advance(Duration.ofMillis(100));
+
+        assertThat(later).isCompletedExceptionally();
+        assertThat(patient).isNotDone();
+    }
+
+    private final class ManualLoop implements Executor {
+        private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+        @Override
+        public void execute(Runnable task) {
+            tasks.add(task);
+        }
+
+        CompletableFuture<CatalogView> read() {
+            currentLoop = this;
+            return barrier.await(BUDGET);
+        }
+
+        void runNext() {
+            tasks.remove().run();
         }
     }
 

@@ -106,6 +106,6 @@ class LanesTest {
     }
 
     private static PendingWrite write(Lane lane, int bytes) {
-        return new PendingWrite(lane, LoggedCommand.internal(new Barrier()), bytes, false, 0);
+        return new PendingWrite(lane, LoggedCommand.internal(new Barrier()), bytes, false, 0, null);
     }
 }

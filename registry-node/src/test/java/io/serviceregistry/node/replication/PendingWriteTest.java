@@ -165,7 +165,7 @@ class PendingWriteTest {
     }
 
     private static PendingWrite write(LoggedCommand command, boolean forwarded) {
-        return new PendingWrite(Lane.REGISTRATION, command, 10, forwarded, 0);
+        return new PendingWrite(Lane.REGISTRATION, command, 10, forwarded, 0, null);
     }
 
     /** How a write ended; null while it has not. */

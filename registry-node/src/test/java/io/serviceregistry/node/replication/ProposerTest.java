@@ -17,6 +17,7 @@ import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.lease.LeaseExpirer;
+import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualCommands;
 import io.serviceregistry.node.testkit.ManualConsensus;
@@ -431,6 +432,41 @@ class ProposerTest {
         }
     }
 
+    @Nested
+    class AnIdleLeader {
+        private static final Duration IDLE = Duration.ofNanos(Proposer.IDLE_ENTRY_NANOS);
+
+        @Test
+        void withoutLeasesSleepsUntilItsNextEntryAndLosesNoTime() {
+            becomeIdle();
+            long before = lastEntry().timeMillis();
+
+            assertThat(proposer.planSleep(clock.monotonicNanos())).isEqualTo(IDLE.toNanos());
+            clock.advance(IDLE);
+            turn();
+
+            assertThat(lastEntry().timeMillis()).isEqualTo(before + IDLE.toMillis());
+        }
+
+        @Test
+        void withALeaseReadsItsClockEveryTick() {
+            var unused = offered(Lane.REGISTRATION, Fixtures.register("payments/i-1"));
+            becomeIdle();
+
+            assertThat(proposer.planSleep(clock.monotonicNanos())).isEqualTo(TICK.toNanos());
+        }
+
+        private void becomeIdle() {
+            consensus.leads(1);
+            turn();
+            log.commit();
+            clock.advance(IDLE);
+            turn();
+            log.commit();
+            assertThat(lastEntry().commands()).isEmpty();
+        }
+    }
+
     private boolean turn() {
         return proposer.turn(clock.monotonicNanos());
     }
@@ -440,7 +476,7 @@ class ProposerTest {
     }
 
     private PendingWrite offered(Lane lane, Command command) {
-        PendingWrite write = new PendingWrite(lane, LoggedCommand.internal(command), 10, false, 0);
+        PendingWrite write = new PendingWrite(lane, LoggedCommand.internal(command), 10, false, 0, null);
         assertThat(lanes.offer(write)).isTrue();
         return write;
     }

@@ -3,8 +3,10 @@ package io.serviceregistry.node.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.replication.Peers.ReadIndexAnswer;
+import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import io.serviceregistry.node.testkit.ManualPeers;
+import io.serviceregistry.node.testkit.ManualScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -17,6 +19,7 @@ class ReadIndexLeaderTest {
     private static final ReadIndexAnswer RETRY = new ReadIndexAnswer.Retry();
 
     private final ManualPeers peers = new ManualPeers();
+    private final ManualClock clock = new ManualClock();
 
     @Nested
     class TheQuorum {
@@ -200,12 +203,60 @@ class ReadIndexLeaderTest {
         assertThat(ask(leader, "n1")).isCompletedWithValue(new ReadIndexAnswer.UseLogBarrier());
     }
 
+    @Nested
+    class TheVotersThatAreAsked {
+        private final ReadIndexLeader leader = readIndexes(leaderAmong("n1", "n2", "n3"));
+
+        @Test
+        void areAsFewAsTheMajorityNeeds() {
+            CompletableFuture<ReadIndexAnswer> own = leader.readIndex("n1", TERM);
+            answer(0, TERM);
+            clock.advance(ReadIndexLeader.ASK_ALL_AFTER);
+
+            assertThat(own).isCompletedWithValue(INDEX);
+            assertThat(peers.terms()).hasSize(1);
+        }
+
+        @Test
+        void areAllAfterAFailure() {
+            CompletableFuture<ReadIndexAnswer> own = leader.readIndex("n1", TERM);
+            peers.terms().get(0).answer().completeExceptionally(new TimeoutException());
+            clock.advance(ReadIndexLeader.ASK_ALL_AFTER);
+            answer(1, TERM);
+
+            assertThat(own).isCompletedWithValue(INDEX);
+            assertThat(peers.terms()).extracting(ManualPeers.Asked::nodeId).containsExactly("n2", "n3");
+        }
+
+        @Test
+        void areThoseThatConfirmedLast() {
+            var first = leader.readIndex("n1", TERM);
+            clock.advance(ReadIndexLeader.ASK_ALL_AFTER);
+            answer(1, TERM);
+            var second = leader.readIndex("n1", TERM);
+
+            assertThat(first).isCompletedWithValue(INDEX);
+            assertThat(peers.terms()).extracting(ManualPeers.Asked::nodeId).containsExactly("n2", "n3", "n3");
+            answer(0, TERM);
+            assertThat(second)
+                    .as("a late response to an earlier read does not count")
+                    .isNotDone();
+        }
+    }
+
+    /** Returns once all voters have been asked. */
     private CompletableFuture<ReadIndexAnswer> ask(ManualConsensus leader, String callerId) {
-        return new ReadIndexLeader(leader, peers, Duration.ofMillis(200)).readIndex(callerId, TERM);
+        CompletableFuture<ReadIndexAnswer> answer = readIndexes(leader).readIndex(callerId, TERM);
+        clock.advance(ReadIndexLeader.ASK_ALL_AFTER);
+        return answer;
     }
 
     private CompletableFuture<ReadIndexAnswer> askAt(ManualConsensus leader, long term) {
-        return new ReadIndexLeader(leader, peers, Duration.ofMillis(200)).readIndex("n1", term);
+        return readIndexes(leader).readIndex("n1", term);
+    }
+
+    private ReadIndexLeader readIndexes(ManualConsensus leader) {
+        return new ReadIndexLeader(leader, peers, Duration.ofMillis(200), clock, new ManualScheduler(clock));
     }
 
     private void answer(int question, long term) {

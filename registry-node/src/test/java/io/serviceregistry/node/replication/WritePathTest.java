@@ -24,7 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +41,7 @@ class WritePathTest {
     private final ManualConsensus consensus = new ManualConsensus("n1", "n1", "n2", "n3");
     private final ManualReplicator log = new ManualReplicator();
     private final ManualPeers peers = new ManualPeers();
+    private @Nullable Executor currentLoop;
     private final WritePath writes = path(TICK);
 
     private WritePath path(Duration tick) {
@@ -51,7 +54,8 @@ class WritePathTest {
                 WriteConfig.of(tick, new LaneLimits(3, 1 << 20), ClusterSettings.DEFAULT),
                 clock,
                 scheduler,
-                scheduler);
+                scheduler,
+                () -> currentLoop);
     }
 
     @Test
@@ -76,6 +80,28 @@ class WritePathTest {
         patient.turn();
 
         assertThat(patient.depth(Lane.REGISTRATION)).isOne();
+    }
+
+    @Test
+    void anEventLoopCompletesItsWritesInOneTask() {
+        List<Runnable> tasks = new ArrayList<>();
+        consensus.leads(1);
+        CompletableFuture<Result> other = writes.submit(Lane.REGISTRATION, ManualCommands.once("i-0"), BUDGET);
+        currentLoop = tasks::add;
+        CompletableFuture<Result> first = writes.submit(Lane.REGISTRATION, ManualCommands.once("i-1"), BUDGET);
+        CompletableFuture<Result> second = writes.submit(Lane.REGISTRATION, ManualCommands.once("i-2"), BUDGET);
+        writes.work();
+
+        log.commit();
+        assertThat(other).as("not completed by the thread of apply").isNotDone();
+        clock.runReady();
+
+        assertThat(other).isCompleted();
+        assertThat(first).isNotDone();
+        assertThat(tasks).hasSize(1);
+        tasks.get(0).run();
+        assertThat(first).isCompleted();
+        assertThat(second).isCompleted();
     }
 
     @Nested

@@ -229,7 +229,7 @@ enum SimBug implements SimParts {
             };
         }
     },
-    OWN_VOTE_COUNTS_TWICE("a leader takes its own term for the answers of others", "Linearizable") {
+    OWN_VOTE_COUNTS_TWICE("a leader takes its own term for the answers of others", "Linearizable", "LabelledReads") {
         @Override
         public SimPeers peers(SimNetwork network, SimNode self) {
             return new SimPeers(network, self) {

@@ -14,6 +14,7 @@ import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replica.ReplicaState;
 import io.serviceregistry.node.replica.ReplicaThreads;
+import io.serviceregistry.node.replication.EventLoops;
 import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.replication.Peers.ForwardedCommand;
 import io.serviceregistry.node.replication.Peers.ForwardedOutcome;
@@ -91,8 +92,16 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         disturb();
         candidate = null;
         Executor completions = task -> world.after(world.below(1_000_000), this, task);
+        // Each call starts on one of two event loops, or on another thread.
+        Executor first = task -> world.after(world.below(1_000_000), this, task);
+        Executor second = task -> world.after(world.below(100_000), this, task);
+        EventLoops loops = () -> switch (world.below(3)) {
+            case 0 -> first;
+            case 1 -> second;
+            default -> null;
+        };
         ReplicaThreads threads =
-                new ReplicaThreads(new ManualScheduler(this), completions, Runnable::run, Runnable::run);
+                new ReplicaThreads(new ManualScheduler(this), completions, loops, Runnable::run, Runnable::run);
         ReplicaSettings settings = new ReplicaSettings(
                 id, FeatureLevel.NEWEST, COMPARE_EVERY, WATCHES, cluster.writeConfig(), READ_ATTEMPT, false);
         ReplicaState state =

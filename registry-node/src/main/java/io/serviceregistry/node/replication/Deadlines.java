@@ -1,0 +1,88 @@
+package io.serviceregistry.node.replication;
+
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The deadlines of many calls, with one timer task for the earliest. Nearly all calls complete in time, so a task for each would be
+ * scheduled and cancelled for nothing. Thread-safe, never blocks.
+ */
+final class Deadlines {
+    private static final int MIN_PURGE_SIZE = 32;
+
+    /** A sweep visits every call, so sweeps are spaced by their cost: with 100,000 calls, a deadline is up to 20 ms late. */
+    private static final long SPACING_NANOS_PER_CALL = 200;
+
+    private record Call(Future<?> result, long deadlineNanos, Runnable onLate) {}
+
+    private final Clock clock;
+    private final ScheduledExecutorService timer;
+
+    // Guarded by this.
+    private final List<Call> calls = new ArrayList<>();
+    private int purgeSize = MIN_PURGE_SIZE;
+    private @Nullable Future<?> sweep;
+    private long sweepAtNanos;
+
+    Deadlines(Clock clock, ScheduledExecutorService timer) {
+        this.clock = clock;
+        this.timer = timer;
+    }
+
+    /** Runs {@code onLate} on the timer thread if {@code result} is not done after {@code timeout}. */
+    synchronized void add(Future<?> result, Duration timeout, Runnable onLate) {
+        if (calls.size() >= purgeSize) {
+            calls.removeIf(call -> call.result().isDone());
+            purgeSize = Math.max(MIN_PURGE_SIZE, 2 * calls.size());
+        }
+        long nowNanos = clock.monotonicNanos();
+        long deadlineNanos = nowNanos + timeout.toNanos();
+        calls.add(new Call(result, deadlineNanos, onLate));
+        sweepBy(deadlineNanos, nowNanos);
+    }
+
+    private void sweepBy(long deadlineNanos, long nowNanos) {
+        long delayNanos = Math.max(deadlineNanos - nowNanos, (calls.size() - 1) * SPACING_NANOS_PER_CALL);
+        if (sweep != null) {
+            if (sweepAtNanos - nowNanos <= delayNanos) {
+                return;
+            }
+            sweep.cancel(false);
+        }
+        sweepAtNanos = nowNanos + delayNanos;
+        sweep = timer.schedule(() -> removeLate().forEach(Runnable::run), delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private synchronized List<Runnable> removeLate() {
+        sweep = null;
+        long nowNanos = clock.monotonicNanos();
+        long nextNanos = Long.MAX_VALUE;
+        List<Runnable> late = new ArrayList<>();
+        int kept = 0;
+        for (int i = 0; i < calls.size(); i++) {
+            Call call = calls.get(i);
+            if (call.result().isDone()) {
+                continue;
+            }
+            long remainingNanos = call.deadlineNanos() - nowNanos;
+            if (remainingNanos <= 0) {
+                late.add(call.onLate());
+            } else {
+                nextNanos = Math.min(nextNanos, remainingNanos);
+                calls.set(kept++, call);
+            }
+        }
+        calls.subList(kept, calls.size()).clear();
+        purgeSize = Math.max(MIN_PURGE_SIZE, 2 * kept);
+        if (kept > 0) {
+            sweepBy(nowNanos + nextNanos, nowNanos);
+        }
+        return late;
+    }
+}
