@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * The subscriptions there are, by what they are about, each in the order in which they came: so that a simulation that is told a
- * seed tells the same story again. Used by one thread.
+ * seed tells the same story again. Used by one thread at a time.
  */
 final class Subscriptions {
     /** One of them has its turn in a second: a quiet watch hears every so many seconds. */
@@ -69,6 +69,16 @@ final class Subscriptions {
         List<Subscription> found = new ArrayList<>(byService.getOrDefault(service, Set.of()));
         found.addAll(byNamespace.getOrDefault(service.namespace(), Set.of()));
         return found;
+    }
+
+    /** The size of {@link #of}, in constant time. */
+    int countOf(ServiceKey service) {
+        return byService.getOrDefault(service, Set.of()).size()
+                + byNamespace.getOrDefault(service.namespace(), Set.of()).size();
+    }
+
+    boolean isEmpty() {
+        return byService.isEmpty() && byNamespace.isEmpty();
     }
 
     /** Those whose turn it is. */

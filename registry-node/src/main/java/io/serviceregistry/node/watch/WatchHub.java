@@ -1,11 +1,15 @@
 package io.serviceregistry.node.watch;
 
+import io.serviceregistry.node.core.change.Change;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.watch.WatchContent.Resync.Reason;
 import io.serviceregistry.node.watch.WatchStart.Resume;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +18,15 @@ import org.jspecify.annotations.Nullable;
  * services it touches.
  *
  * <p>Who watches what, and what is appended, is the business of one thread, so that a watch that begins misses nothing and hears of
- * nothing twice. That thread only marks and wakes; the subscriptions run on the threads of a pool.
+ * nothing twice. That thread only marks and wakes; the subscriptions run on the threads of a pool. While that thread
+ * is idle, a small change with few watchers is marked by the thread that reports it, which saves a hand-off.
  *
  * <p>Thread-safe; nothing blocks.
  */
 public final class WatchHub {
+    /** The most changes and subscriptions, together, that the thread of apply marks itself. */
+    static final int MAX_INLINE_MARKS = 32;
+
     private final ChangeLog log;
     private final WatchLimits limits;
     private final Supplier<CatalogView> current;
@@ -27,6 +35,12 @@ public final class WatchHub {
     private final FairShare<Subscription> open;
     private final Subscriptions subscriptions = new Subscriptions();
     private final WatchCounts counts = new WatchCounts();
+    /** Held by the thread that marks. */
+    private final Lock marking = new ReentrantLock();
+
+    /** Tasks of {@link #thread} that are queued or running. A change must not overtake them. */
+    private final AtomicInteger tasks = new AtomicInteger();
+
     private volatile long worstLag;
     private long reviewedAtRevision;
     private @Nullable RuntimeException ended;
@@ -50,9 +64,54 @@ public final class WatchHub {
 
     /** Commands changed the catalog, in this order, and the state with it is published. */
     public void changed(List<ChangeSet> changes) {
+        if (!tryMarkInline(changes)) {
+            enqueue(() -> {
+                changes.forEach(this::append);
+                reviewIfRightsChanged();
+            });
+        }
+    }
+
+    private boolean tryMarkInline(List<ChangeSet> changes) {
+        if (changes.size() > MAX_INLINE_MARKS || !marking.tryLock()) {
+            return false;
+        }
+        try {
+            boolean inline = tasks.get() == 0
+                    && current.get().image().access().revision() == reviewedAtRevision
+                    && isSmall(changes);
+            if (inline) {
+                changes.forEach(this::append);
+            }
+            return inline;
+        } finally {
+            marking.unlock();
+        }
+    }
+
+    private boolean isSmall(List<ChangeSet> changes) {
+        int marks = 0;
+        for (ChangeSet set : changes) {
+            for (Change change : set.changes()) {
+                marks += 1 + subscriptions.countOf(change.key().service());
+                if (marks > MAX_INLINE_MARKS) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private void enqueue(Runnable task) {
+        tasks.incrementAndGet();
         thread.execute(() -> {
-            changes.forEach(this::append);
-            reviewIfRightsChanged();
+            marking.lock();
+            try {
+                task.run();
+            } finally {
+                tasks.decrementAndGet();
+                marking.unlock();
+            }
         });
     }
 
@@ -66,6 +125,9 @@ public final class WatchHub {
 
     private void append(ChangeSet changes) {
         log.append(changes);
+        if (subscriptions.isEmpty()) {
+            return;
+        }
         // By service: one command may change thousands of instances of the same.
         changes.changes().stream()
                 .map(change -> change.key().service())
@@ -76,7 +138,7 @@ public final class WatchHub {
 
     /** The state was replaced by one of another node, or was read from the disk: what led to it is not known. */
     public void restored(CatalogView view) {
-        thread.execute(() -> {
+        enqueue(() -> {
             log.reset(view.image().revision());
             subscriptions.all().forEach(each -> each.replace(view, Reason.STATE_REPLACED));
         });
@@ -84,7 +146,7 @@ public final class WatchHub {
 
     /** Once a second: tells the quiet how far they are, and gives up who is too far behind. */
     public void tick() {
-        thread.execute(() -> {
+        enqueue(() -> {
             long first = log.first();
             long last = log.last();
             long worst = 0;
@@ -122,7 +184,7 @@ public final class WatchHub {
         if (!open.tryAdd(caller, subscription)) {
             throw new TooManyWatchesException(limits.maxWatches());
         }
-        thread.execute(() -> begin(subscription, start));
+        enqueue(() -> begin(subscription, start));
         return subscription;
     }
 
@@ -164,7 +226,7 @@ public final class WatchHub {
 
     /** Ends every watch, and every one that is begun until {@link #goOn}. */
     public void endAll(RuntimeException cause) {
-        thread.execute(() -> {
+        enqueue(() -> {
             ended = cause;
             subscriptions.all().forEach(each -> each.end(cause));
         });
@@ -172,7 +234,7 @@ public final class WatchHub {
 
     /** Watches may begin again. */
     public void goOn() {
-        thread.execute(() -> ended = null);
+        enqueue(() -> ended = null);
     }
 
     /** The changes that are kept, for whoever was not there. */
@@ -197,6 +259,6 @@ public final class WatchHub {
 
     private void onEnd(String caller, Subscription subscription) {
         open.remove(caller, subscription);
-        thread.execute(() -> subscriptions.remove(subscription));
+        enqueue(() -> subscriptions.remove(subscription));
     }
 }

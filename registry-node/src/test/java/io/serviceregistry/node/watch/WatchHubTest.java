@@ -19,10 +19,12 @@ import io.serviceregistry.node.watch.WatchContent.Resync.Reason;
 import io.serviceregistry.node.watch.WatchContent.Snapshot;
 import io.serviceregistry.node.watch.WatchContent.Synced;
 import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -57,6 +59,25 @@ class WatchHubTest {
         assertThat(outlet.sent.subList(2, outlet.sent.size()))
                 .hasSize(4)
                 .containsOnly(new Bookmark(view().image().revision()));
+    }
+
+    @Test
+    void aSmallChangeNeedsNoHandOffButNeverOvertakesAQueuedTask() {
+        Queue<Runnable> tasks = new ArrayDeque<>();
+        hub = new WatchHub(new WatchLimits(100, 1 << 20, 10), this::view, tasks::add, Runnable::run);
+        hub.restored(view());
+        watch();
+        change(Fixtures.register("payments/i-2"));
+        assertThat(tasks).hasSize(3);
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+        int sent = outlet.sent.size();
+
+        change(Fixtures.register("payments/i-3"));
+
+        assertThat(tasks).isEmpty();
+        assertThat(outlet.sent).hasSize(sent + 1);
     }
 
     @Test
