@@ -71,7 +71,7 @@ record NodeDoors(
                 config.limits(),
                 gate,
                 responses,
-                new CallThreads(threads.rpcRenewals(), threads.rpc())));
+                new CallThreads(threads.rpcRenewals(), threads.rpc(), useCases.registrations()::pendingWrites)));
         List<Door> doors = new ArrayList<>();
         HttpPorts http = new HttpPorts(config, tls, rooms);
         http.add(() -> routes(api));

@@ -8,6 +8,8 @@ import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +17,22 @@ import org.jspecify.annotations.Nullable;
  * message and its end, and that costs more than their work. A lookup with a JWT does not, as a signature takes a millisecond;
  * nor does a compressed one, as a kilobyte of it may be a megabyte to inflate and parse.
  *
+ * <p>A write to an instance stays there under the same conditions, but only if it is small and few writes are pending. So a burst of
+ * registrations moves to the pool, and the thread of the connection keeps reading renewals.
+ *
  * @param renewals for renewals alone: they must not wait behind a burst of registrations, or behind large answers. Compressed ones go to
  *     the pool: they are inflated and parsed before any right or budget is looked at, and a stream keeps its thread while it has messages
  * @param pool for all other calls
+ * @param pendingWrites the number of writes that wait for the log
  */
-public record CallThreads(Executor renewals, Executor pool) implements ServerCallExecutorSupplier {
+public record CallThreads(Executor renewals, Executor pool, IntSupplier pendingWrites)
+        implements ServerCallExecutorSupplier {
+    /** Parsed and validated in well under a millisecond. */
+    static final int MAX_INLINE_BYTES = 4 << 10;
+
+    /** Limits the time that the event loops spend on registrations between two commits to a few milliseconds. */
+    static final int MAX_INLINE_WRITES = 128;
+
     private static final Metadata.Key<String> ENCODING =
             Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
     private static final String LOOKUP =
@@ -28,18 +41,39 @@ public record CallThreads(Executor renewals, Executor pool) implements ServerCal
             RegistrationServiceGrpc.getRenewMethod().getFullMethodName(),
             RegistrationServiceGrpc.getKeepAliveMethod().getFullMethodName());
 
+    private static final Set<String> WRITES = Set.of(
+            RegistrationServiceGrpc.getRegisterMethod().getFullMethodName(),
+            RegistrationServiceGrpc.getUpdateMethod().getFullMethodName(),
+            RegistrationServiceGrpc.getReportCheckMethod().getFullMethodName(),
+            RegistrationServiceGrpc.getDeregisterMethod().getFullMethodName());
+
     /** Null keeps the server's own executor, which is a direct one. */
     @Override
     public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-        return of(call.getMethodDescriptor().getFullMethodName(), headers);
+        return of(call.getMethodDescriptor().getFullMethodName(), headers, RoomForMessages.receivedBytes());
     }
 
     @Nullable
-    Executor of(String method, Metadata headers) {
+    Executor of(String method, Metadata headers, LongSupplier receivedBytes) {
         if (RENEWALS.contains(method)) {
             return mayBeCompressed(headers) ? pool : renewals;
         }
-        return LOOKUP.equals(method) && !mayBeSigned(headers) && !mayBeCompressed(headers) ? null : pool;
+        if (mayBeSigned(headers) || mayBeCompressed(headers)) {
+            return pool;
+        }
+        if (WRITES.contains(method)) {
+            return step -> executeWrite(step, receivedBytes);
+        }
+        return LOOKUP.equals(method) ? null : pool;
+    }
+
+    /** Decides for each step of the call, because the headers do not show the size of the message. gRPC keeps the steps in order. */
+    private void executeWrite(Runnable step, LongSupplier receivedBytes) {
+        if (receivedBytes.getAsLong() <= MAX_INLINE_BYTES && pendingWrites.getAsInt() < MAX_INLINE_WRITES) {
+            step.run();
+        } else {
+            pool.execute(step);
+        }
     }
 
     static boolean isRenewal(String method) {

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,12 @@ final class RoomForMessages extends ServerStreamTracer.Factory implements Server
     private static final int INFLATER_BYTES = 8 << 10;
 
     private static final Context.Key<Waiting> WAITING = Context.key("waiting");
+
+    /** Returns the bytes that this thread's call has received so far. A message counts before it is parsed. */
+    static LongSupplier receivedBytes() {
+        Waiting waiting = WAITING.get();
+        return () -> waiting.receivedBytes;
+    }
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
@@ -80,6 +87,9 @@ final class RoomForMessages extends ServerStreamTracer.Factory implements Server
 
         private long bytes;
 
+        /** Written only by the thread of the connection. */
+        private volatile long receivedBytes;
+
         @Override
         public Context filterContext(Context context) {
             call = BudgetedCalls.CALL.get(context);
@@ -89,6 +99,8 @@ final class RoomForMessages extends ServerStreamTracer.Factory implements Server
         /** gRPC does not know the inflated size of a compressed message yet, and says -1. */
         @Override
         public void inboundMessageRead(int number, long wireBytes, long inflatedBytes) {
+            long before = receivedBytes;
+            receivedBytes = before + wireBytes;
             if (!fits(wireBytes + (inflatedBytes < 0 ? INFLATER_BYTES : 0))) {
                 Objects.requireNonNull(call).cancel(new TimeoutException("no room for the request"));
             }

@@ -142,6 +142,11 @@ public final class Registrations {
                         done -> OptionalLong.empty());
     }
 
+    /** Returns the number of writes of this node's callers that wait for the log, without renewals. */
+    public int pendingWrites() {
+        return submissions.pending();
+    }
+
     /** Whoever leaves makes room, and must not wait behind those who come. */
     private static Lane lane(@Nullable Status status) {
         return status == Status.DRAINING || status == Status.OUT_OF_SERVICE || status == Status.DOWN

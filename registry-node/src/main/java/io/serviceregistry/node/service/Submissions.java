@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Hands the commands of the use cases to the log: admitted, identified, and not good for ever. Thread-safe. */
@@ -29,6 +30,7 @@ public final class Submissions {
     private final Views views;
     private final RequestIdentity identity;
     private final AdmissionControl admission;
+    private final AtomicInteger pending = new AtomicInteger();
 
     public Submissions(Writes writes, Views views, RequestIdentity identity, AdmissionControl admission) {
         this.writes = writes;
@@ -61,6 +63,10 @@ public final class Submissions {
                 .of(accepted(result), done -> OptionalLong.of(done.position().revision()));
     }
 
+    int pending() {
+        return pending.get();
+    }
+
     /** {@code named} is whether the log takes the names of callers. */
     private CompletableFuture<Result> write(
             Pass pass, Lane lane, @Nullable RequestId request, Command command, boolean named) {
@@ -70,9 +76,13 @@ public final class Submissions {
         RequestId id = request != null ? request : identity.begin();
         CompletableFuture<Result> written = writes.submit(
                 lane, new LoggedCommand(id, notAfterMillis, command, named ? pass.identity() : null), budget);
-        if (request == null) {
-            written = written.whenComplete((result, failure) -> identity.answered(id));
-        }
+        pending.incrementAndGet();
+        written = written.whenComplete((result, failure) -> {
+            pending.decrementAndGet();
+            if (request == null) {
+                identity.answered(id);
+            }
+        });
         return written.thenCompose(result -> {
             if (!(result.outcome() instanceof Outcome.Rejected rejected)
                     || !rejected.reason().isDenial()) {

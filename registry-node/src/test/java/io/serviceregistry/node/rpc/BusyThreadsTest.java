@@ -22,6 +22,8 @@ import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.Plaintext;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,6 +59,7 @@ class BusyThreadsTest {
     private final ExecutorService pool = Executors.newSingleThreadExecutor();
     private final EventLoopGroup sender = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final CompletableFuture<Boolean> free = new CompletableFuture<>();
+    private volatile int pendingWrites;
     private TestedDoor door;
     private GrpcServer server;
     private ManagedChannel channel;
@@ -69,7 +73,7 @@ class BusyThreadsTest {
                 TestedDoor.LIMITS,
                 door.admission,
                 door.answers,
-                new CallThreads(renewals, pool));
+                new CallThreads(renewals, pool, () -> pendingWrites));
         server.start();
         channel = NettyChannelBuilder.forAddress(
                         TestedDoor.loopback("", server.port()).address())
@@ -126,6 +130,52 @@ class BusyThreadsTest {
         }
 
         assertThat(room.refusals().count(Limit.REQUEST_MEMORY)).isZero();
+    }
+
+    @Test
+    void aSmallWriteNeedsNoThreadOfThePool() {
+        occupy(pool);
+
+        assertRejectedAsInvalid(register(0));
+    }
+
+    @Test
+    void aLargeWriteWaitsForThePool() throws Exception {
+        assertWaitsForThePool(CallThreads.MAX_INLINE_BYTES);
+    }
+
+    @Test
+    void aBurstOfWritesWaitsForThePoolAndRenewalsDoNot() throws Exception {
+        pendingWrites = CallThreads.MAX_INLINE_WRITES;
+
+        assertWaitsForThePool(0);
+    }
+
+    private void assertWaitsForThePool(int paddingBytes) throws InterruptedException {
+        occupy(pool);
+
+        Future<RegisterResponse> write = register(paddingBytes);
+        begun("identity"); // a renewal behind it on the same connection
+
+        assertThat(write).isNotDone();
+        free.complete(true);
+        assertRejectedAsInvalid(write);
+    }
+
+    private Future<RegisterResponse> register(int paddingBytes) {
+        return RegistrationServiceGrpc.newFutureStub(channel)
+                .register(RegisterRequest.newBuilder()
+                        .setUnknownFields(UnknownFieldSet.newBuilder()
+                                .mergeLengthDelimitedField(99, ByteString.copyFrom(new byte[paddingBytes]))
+                                .build())
+                        .build());
+    }
+
+    private static void assertRejectedAsInvalid(Future<RegisterResponse> write) {
+        assertThat(write)
+                .failsWithin(Duration.ofSeconds(30))
+                .withThrowableThat()
+                .withMessageContaining("INVALID_ARGUMENT");
     }
 
     /** Returns when the thread is taken: until then it may still be at a call, and gRPC gives it each further message of that call. */

@@ -530,7 +530,7 @@ class GrpcDoorTest {
                 TestedDoor.LIMITS,
                 door.admission,
                 door.answers,
-                new CallThreads(Runnable::run, Runnable::run));
+                new CallThreads(Runnable::run, Runnable::run, () -> 0));
         try {
             assertThatThrownBy(second::start)
                     .isInstanceOf(PortInUseException.class)

@@ -21,7 +21,7 @@ final class PacedGrpcServer implements BeforeEachCallback, AfterEachCallback {
                 TestedDoor.LIMITS,
                 Gates.open(new ManualReadiness()),
                 budget,
-                new CallThreads(Runnable::run, Runnable::run));
+                new CallThreads(Runnable::run, Runnable::run, () -> 0));
     }
 
     int port() {

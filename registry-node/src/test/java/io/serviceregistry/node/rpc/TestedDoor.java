@@ -177,7 +177,7 @@ public final class TestedDoor implements AutoCloseable {
                 limits,
                 admission,
                 answers,
-                new CallThreads(Runnable::run, Runnable::run));
+                new CallThreads(Runnable::run, Runnable::run, () -> 0));
         peers = new PeerServer(
                 "n1",
                 loopback("cluster.members[0].peer", FreePorts.find(1).get(0)),
