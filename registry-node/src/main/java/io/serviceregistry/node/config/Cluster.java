@@ -13,6 +13,11 @@ public interface Cluster {
 
     /** The member of an id. */
     default Optional<Member> find(String memberId) {
-        return members().stream().filter(member -> member.id().equals(memberId)).findFirst();
+        for (Member member : members()) {
+            if (member.id().equals(memberId)) {
+                return Optional.of(member);
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -264,8 +264,10 @@ public final class Reservation implements AutoCloseable {
     }
 
     private void leaveQueue() {
-        Optional.ofNullable(ticket).ifPresent(queue.waiting::remove);
-        ticket = null;
+        if (ticket != null) {
+            queue.waiting.remove(ticket);
+            ticket = null;
+        }
     }
 
     private boolean isWaiting() {

@@ -174,8 +174,15 @@ public final class ResponseBudget {
 
     /** Gives free memory to the calls that wait. To be called without the lock. */
     void dispatch() {
-        List<Runnable> granted = new ArrayList<>();
+        List<Runnable> granted;
         synchronized (this) {
+            if (idleCacheBytes == 0
+                    && small.waiting.isEmpty()
+                    && large.waiting.isEmpty()
+                    && streams.waiting.isEmpty()) {
+                return; // the usual case, three times for each lookup
+            }
+            granted = new ArrayList<>();
             for (MemoryQueue queue : queues) {
                 while (!queue.waiting.isEmpty()
                         && fits(queue, queue.waiting.first().bytes(), 0)) {

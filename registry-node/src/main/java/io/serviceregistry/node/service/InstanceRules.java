@@ -171,6 +171,9 @@ final class InstanceRules {
     }
 
     private static List<Check> checks(String path, List<Check> checks) {
+        if (checks.isEmpty()) {
+            return List.of();
+        }
         FieldRules.count(path, checks.size(), MAX_CHECKS);
         List<Check> valid = new ArrayList<>(checks.size());
         Set<String> names = new HashSet<>();

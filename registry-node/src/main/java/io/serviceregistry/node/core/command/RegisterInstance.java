@@ -46,9 +46,12 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
 
     @Override
     public int requiredLevel() {
-        boolean plain =
-                spec.origin().equals(Origin.NONE) && spec.checks().stream().allMatch(Check::isPlain);
-        return plain ? FeatureLevel.FIRST : FeatureLevel.PROBES;
+        for (Check check : spec.checks()) {
+            if (!check.isPlain()) {
+                return FeatureLevel.PROBES;
+            }
+        }
+        return spec.origin().equals(Origin.NONE) ? FeatureLevel.FIRST : FeatureLevel.PROBES;
     }
 
     @Override

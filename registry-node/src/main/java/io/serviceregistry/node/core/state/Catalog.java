@@ -20,6 +20,11 @@ final class Catalog {
     private int instances;
     private long sum;
 
+    /** The key that was used last, and its service: a command looks up the same service several times. */
+    private @Nullable ServiceKey lastKey;
+
+    private @Nullable Service lastService;
+
     /** A catalog of the given services. */
     Catalog(TreePMap<ServiceKey, Service> services) {
         this.services = services;
@@ -36,7 +41,7 @@ final class Catalog {
 
     @Nullable
     Instance find(InstanceKey key) {
-        Service service = services.get(key.service());
+        Service service = find(key.service());
         return service == null ? null : service.instances().get(key.instanceId());
     }
 
@@ -48,12 +53,16 @@ final class Catalog {
     /** A service that has an instance. */
     @Nullable
     Service find(ServiceKey key) {
-        return services.get(key);
+        if (lastKey == null || key.compareTo(lastKey) != 0) {
+            lastKey = key;
+            lastService = services.get(key);
+        }
+        return lastService;
     }
 
     /** How many instances a service has. */
     int sizeOf(ServiceKey key) {
-        Service service = services.get(key);
+        Service service = find(key);
         return service == null ? 0 : service.instances().size();
     }
 
@@ -77,20 +86,20 @@ final class Catalog {
     }
 
     private List<Instance> instancesOf(ServiceKey key) {
-        Service service = services.get(key);
+        Service service = find(key);
         return service == null ? List.of() : List.copyOf(service.instances().values());
     }
 
     /** An equal key that shares the key of its service with the instances that are there: it is in memory once. */
     InstanceKey sharing(InstanceKey key) {
-        Service service = services.get(key.service());
+        Service service = find(key.service());
         return service == null ? key : new InstanceKey(service.key(), key.instanceId());
     }
 
     /** Puts an instance in place of the former one; its modified revision becomes its service's. */
     void put(Instance instance) {
         ServiceKey key = instance.key().service();
-        Service service = services.get(key);
+        Service service = find(key);
         TreePMap<String, Instance> members = service == null ? TreePMap.empty() : service.instances();
         Instance former = members.get(instance.key().instanceId());
         sum += fingerprint(instance) - (former == null ? 0 : fingerprint(former));
@@ -104,7 +113,7 @@ final class Catalog {
 
     /** Takes an instance out at a revision. */
     void remove(InstanceKey key, long revision) {
-        Service service = services.get(key.service());
+        Service service = find(key.service());
         Instance former = service == null ? null : service.instances().get(key.instanceId());
         if (service == null || former == null) {
             return;
@@ -128,6 +137,8 @@ final class Catalog {
 
     private void replace(@Nullable Service former, Service service) {
         sum -= former == null ? 0 : fingerprint(former);
+        lastKey = service.key();
+        lastService = service.instances().isEmpty() ? null : service;
         if (service.instances().isEmpty()) {
             services = services.minus(service.key());
         } else {

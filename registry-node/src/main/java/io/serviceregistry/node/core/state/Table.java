@@ -14,6 +14,11 @@ final class Table<K extends Comparable<? super K>, V extends Fingerprint.Part> {
     private TreePMap<K, V> map;
     private long sum;
 
+    /** The key that was used last, and its value: a command looks up the same key several times. */
+    private @Nullable K lastKey;
+
+    private @Nullable V lastValue;
+
     /** An empty table; {@code kind} tells its values from those of other tables. */
     Table(int kind) {
         this(kind, TreePMap.empty());
@@ -31,22 +36,28 @@ final class Table<K extends Comparable<? super K>, V extends Fingerprint.Part> {
     /** The value of a key. */
     @Nullable
     V find(K key) {
-        return map.get(key);
+        if (!key.equals(lastKey)) {
+            lastKey = key;
+            lastValue = map.get(key);
+        }
+        return lastValue;
     }
 
     /** Puts a value in place of the former one. */
     void put(K key, V value) {
-        V former = map.get(key);
+        V former = find(key);
         sum += fingerprint(value) - (former == null ? 0 : fingerprint(former));
         map = map.plus(key, value);
+        lastValue = value;
     }
 
     /** Takes a value out, if it is there. */
     void remove(K key) {
-        V former = map.get(key);
+        V former = find(key);
         if (former != null) {
             sum -= fingerprint(former);
             map = map.minus(key);
+            lastValue = null;
         }
     }
 
