@@ -15,8 +15,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -145,8 +147,30 @@ final class BackupCommand extends CommandGroup {
                         + " cluster that the",
                 "backup is of can be reached."
             })
-    static final class Restore implements Callable<Integer> {
+    static final class Restore extends IntoDirectory {
+        Restore(Session session) {
+            super(session, NodeRestore::restore);
+        }
+    }
+
+    /** Replaces a data directory after the loss of a majority. */
+    @Command(
+            name = "recover",
+            description = {
+                "Replace the data of a stopped node by a backup of its own cluster, after the loss of a majority.",
+                "Run it for every member with the same backup, then start them. Configuration, certificates and tokens",
+                "stay. The former data is moved to before-recovery-N in the data directory."
+            })
+    static final class Recover extends IntoDirectory {
+        Recover(Session session) {
+            super(session, NodeRestore::recover);
+        }
+    }
+
+    /** Writes a backup into a node's data directory. */
+    private abstract static class IntoDirectory implements Callable<Integer> {
         private final Session session;
+        private final BiFunction<Path, Boolean, List<String>> arguments;
 
         @Parameters(index = "0", paramLabel = "BACKUP", description = "The backup.")
         private Path backup = Path.of("");
@@ -161,8 +185,9 @@ final class BackupCommand extends CommandGroup {
         @Mixin
         private BesideOption beside = new BesideOption();
 
-        Restore(Session session) {
+        IntoDirectory(Session session, BiFunction<Path, Boolean, List<String>> arguments) {
             this.session = session;
+            this.arguments = arguments;
         }
 
         @Override
@@ -174,14 +199,60 @@ final class BackupCommand extends CommandGroup {
                         NodeJvm.ofThisProcess(),
                         session.nodeDistribution(),
                         config,
-                        backup,
-                        beside.isAllowed(),
+                        arguments.apply(backup, beside.isAllowed()),
                         progress::step);
             }
             requireDone(ended);
             session.answer(
                     WriteJson.empty().put("backup", backup.toString()).put("config", config.toString()),
                     () -> session.terminal().answer(ended.lastWords()));
+            return 0;
+        }
+    }
+
+    /** Makes one of a data directory. */
+    @Command(
+            name = "salvage",
+            description = {
+                "Make a backup from the data directory of a stopped node, after the loss of a majority.",
+                "Does not change the directory. Reports the last term and index, and what may be missing."
+            })
+    static final class Salvage implements Callable<Integer> {
+        private final Session session;
+
+        @Parameters(index = "0", paramLabel = "FILE", description = "The new backup.")
+        private Path file = Path.of("");
+
+        @Option(
+                names = "--config",
+                required = true,
+                paramLabel = "NODE.yaml",
+                description = "The configuration of the surviving node.")
+        private Path config = Path.of("");
+
+        Salvage(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() throws IOException {
+            List<String> report = new ArrayList<>();
+            NodeRestore.Ended ended = NodeRestore.run(
+                    NodeJvm.ofThisProcess(),
+                    session.nodeDistribution(),
+                    config,
+                    NodeRestore.salvage(file),
+                    report::add);
+            if (!ended.isDone()) {
+                throw new CliException(
+                        ended.isConfigurationWrong() ? ExitCode.USAGE : ExitCode.FAILED,
+                        "SALVAGE_FAILED",
+                        ended.lastWords());
+            }
+            report.add(ended.lastWords());
+            ObjectNode json = json(file, verified(session, file));
+            report.forEach(json.putArray("report")::add);
+            session.answer(json, () -> session.terminal().answer(report));
             return 0;
         }
     }

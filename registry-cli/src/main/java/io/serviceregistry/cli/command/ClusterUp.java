@@ -21,6 +21,7 @@ import io.serviceregistry.client.AccessRefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -37,7 +38,8 @@ import picocli.CommandLine.Option;
             "Start a cluster of node processes on this machine and wait until it serves.",
             "Nodes that run stay as they are, those that do not are started, paused ones are resumed.",
             "A node that ends by itself is started again, unless its exit code says that this would not help.",
-            "With --restore the cluster is a new one, which begins with what a backup holds."
+            "With --restore the cluster is a new one, which begins with what a backup holds.",
+            "With --recover it replaces a cluster that has lost its majority, and keeps certificates and tokens."
         })
 final class ClusterUp implements Callable<Integer> {
     private static final int DEFAULT_NODES = 3;
@@ -58,6 +60,13 @@ final class ClusterUp implements Callable<Integer> {
             paramLabel = "BACKUP",
             description = "Begin with this backup. There must be no data yet.")
     private @Nullable Path backup;
+
+    @Option(
+            names = "--recover",
+            paramLabel = "BACKUP",
+            description =
+                    "Replace the data of all nodes by this backup of the same cluster. The former data is moved aside.")
+    private @Nullable Path recoverFrom;
 
     @Option(
             names = "--tls",
@@ -89,10 +98,14 @@ final class ClusterUp implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (backup != null) {
+        if (backup != null && recoverFrom != null) {
+            throw new CliException(ExitCode.USAGE, "USAGE", "--restore and --recover exclude each other");
+        } else if (backup != null) {
             restore(backup);
+        } else if (recoverFrom != null) {
+            recover(recoverFrom);
         } else if (beside.isAllowed()) {
-            throw new CliException(ExitCode.USAGE, "USAGE", "--beside-old goes with --restore");
+            throw new CliException(ExitCode.USAGE, "USAGE", "--beside-old goes with --restore or --recover");
         }
         LocalCluster cluster = LocalCluster.findOrCreate(session.stateFolder(), plan(), session.clock());
         try {
@@ -156,6 +169,25 @@ final class ClusterUp implements Callable<Integer> {
             session.terminal()
                     .notice("Restored " + plan.nodeCount() + " nodes from " + file + ", cluster " + clusterId);
         }
+    }
+
+    private void recover(Path file) throws IOException {
+        BackupCommand.verified(session, file);
+        LocalCluster cluster = LocalCluster.findOrCreate(session.stateFolder(), plan(), session.clock());
+        Map<String, NodeRestore.Ended> results;
+        try (ProgressLine progress = session.progress()) {
+            results = cluster.runOffline(
+                    NodeJvm.ofThisProcess(),
+                    session.nodeDistribution(),
+                    NodeRestore.recover(file, beside.isAllowed()),
+                    progress::step);
+        }
+        results.forEach((node, ended) -> {
+            BackupCommand.requireDone(ended);
+            if (!session.isJson()) {
+                session.terminal().notice(node + ": " + ended.lastWords());
+            }
+        });
     }
 
     private ClusterPlan plan() {

@@ -41,6 +41,8 @@ final class Examples {
         backup save registry.backup
         backup verify registry.backup
         backup inspect registry.backup
+        backup salvage registry.backup --config node.yaml
+        backup recover registry.backup --config node.yaml
         backup restore registry.backup --config node.yaml
         certs init certs --cluster prod n1=host1 n2=host2 n3=host3
         certs add certs n4=host4,10.0.0.4

@@ -85,6 +85,8 @@ public final class RegistryCtl extends CommandGroup {
                         .addSubcommand(new BackupCommand.Save(session))
                         .addSubcommand(new BackupCommand.Verify(session))
                         .addSubcommand(new BackupCommand.Inspect(session))
+                        .addSubcommand(new BackupCommand.Salvage(session))
+                        .addSubcommand(new BackupCommand.Recover(session))
                         .addSubcommand(new BackupCommand.Restore(session)))
                 .addSubcommand(new CommandLine(new CertsCommand())
                         .addSubcommand(new CertsCommand.Init(session))

@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -98,8 +100,7 @@ public final class LocalCluster {
                         jvm,
                         distribution,
                         files.config(),
-                        backup,
-                        beside,
+                        NodeRestore.restore(backup, beside),
                         step -> steps.accept(node.id() + ": " + step));
                 if (!ended.isDone()) {
                     folder.delete(wanted);
@@ -107,6 +108,34 @@ public final class LocalCluster {
                 }
             }
             return Objects.requireNonNull(ended, "a plan has nodes");
+        } catch (IOException e) {
+            throw new LocalClusterException("cannot write to " + folder.root() + ": " + e.getMessage());
+        }
+    }
+
+    /**
+     * Runs the node program once for each node, until one fails. All nodes must be stopped.
+     *
+     * @param steps receives progress messages
+     * @return how it ended, by node id
+     */
+    public Map<String, NodeRestore.Ended> runOffline(
+            NodeJvm jvm, Path distribution, List<String> arguments, Consumer<String> steps) {
+        try (ClusterLock lock = ClusterLock.take(folder)) {
+            requireStopped("run 'cluster down' first: the data stays");
+            LocalCertificates.provide(folder.certs(), plan, clock.now());
+            Map<String, NodeRestore.Ended> results = new TreeMap<>();
+            for (LocalNode node : plan.nodes()) {
+                NodeFolder files = folder.of(node);
+                NodeConfigFile.write(plan, node, files);
+                NodeRestore.Ended ended = NodeRestore.run(
+                        jvm, distribution, files.config(), arguments, step -> steps.accept(node.id() + ": " + step));
+                results.put(node.id(), ended);
+                if (!ended.isDone()) {
+                    break;
+                }
+            }
+            return results;
         } catch (IOException e) {
             throw new LocalClusterException("cannot write to " + folder.root() + ": " + e.getMessage());
         }

@@ -23,13 +23,10 @@ public record NodeJvm(Path javaHome, Path launcher) {
         return command(folder.lib(), folder.config());
     }
 
-    /** The command that makes a node's data directory of a backup, and ends. */
-    List<String> restoreCommand(Path lib, Path config, Path backup, boolean beside) {
+    /** Returns the command that works on the data directory of a stopped node, and exits. */
+    List<String> offlineCommand(Path lib, Path config, List<String> arguments) {
         List<String> command = command(lib, config);
-        command.addAll(List.of("--restore", backup.toString()));
-        if (beside) {
-            command.add("--beside-old");
-        }
+        command.addAll(arguments);
         return command;
     }
 

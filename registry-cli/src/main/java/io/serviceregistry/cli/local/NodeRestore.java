@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Has a node make its data directory of a backup: what is in one, only a node knows. */
+/** Runs the node program to convert between a data directory and a backup: only the node knows their formats. */
 public final class NodeRestore {
     private static final int USAGE = 2;
     private static final int CONFIG = 10;
@@ -39,19 +39,39 @@ public final class NodeRestore {
         }
     }
 
+    /** Returns the arguments that restore a backup; {@code beside} allows its cluster to run meanwhile. */
+    public static List<String> restore(Path backup, boolean beside) {
+        return arguments("--restore", backup, beside);
+    }
+
+    /** Returns the arguments that replace a node's data by a backup of its own cluster. */
+    public static List<String> recover(Path backup, boolean beside) {
+        return arguments("--recover", backup, beside);
+    }
+
+    /** Returns the arguments that write a node's data to a new backup. */
+    public static List<String> salvage(Path backup) {
+        return arguments("--salvage", backup, false);
+    }
+
+    /** The path is absolute, because the node takes "-" for a stream. */
+    private static List<String> arguments(String option, Path backup, boolean beside) {
+        String file = backup.toAbsolutePath().toString();
+        return beside ? List.of(option, file, "--beside-old") : List.of(option, file);
+    }
+
     /**
      * Runs the node to its end.
      *
-     * @param beside whether the cluster of the backup may go on meanwhile
      * @param steps hears what the node says, line by line, but its last words
      */
     public static Ended run(
-            NodeJvm jvm, Path distribution, Path config, Path backup, boolean beside, Consumer<String> steps) {
+            NodeJvm jvm, Path distribution, Path config, List<String> arguments, Consumer<String> steps) {
         if (!Files.isDirectory(distribution)) {
             throw new LocalClusterException(distribution + " is missing: build it with 'mvn -DskipTests package'");
         }
         try {
-            Process process = new ProcessBuilder(jvm.restoreCommand(distribution, config, backup, beside)).start();
+            Process process = new ProcessBuilder(jvm.offlineCommand(distribution, config, arguments)).start();
             process.getOutputStream().close();
             String last = "";
             try (BufferedReader said = process.inputReader(StandardCharsets.UTF_8)) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.boot;
 
 import io.grpc.BindableService;
 import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.config.ClusterConfig;
 import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.connection.Rooms;
@@ -34,8 +35,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -197,16 +200,32 @@ final class Lobby {
 
     /** Those who answer in time. */
     private List<Standing> ask(MembershipGrpcClient others) {
+        Set<String> otherClusters = new ConcurrentSkipListSet<>();
         List<CompletableFuture<Optional<Standing>>> asked = config.cluster().members().stream()
                 .map(Member::id)
                 .filter(id -> !id.equals(config.node().id()))
-                .map(id -> others.introduce(id, ANSWER_WITHIN)
-                        .handle((standing, failure) -> Optional.ofNullable(standing)))
+                .map(id -> others.introduce(id, ANSWER_WITHIN).handle((standing, failure) -> {
+                    MembershipGrpcClient.findOtherClusterId(failure).ifPresent(otherClusters::add);
+                    return Optional.ofNullable(standing);
+                }))
                 .toList();
-        return asked.stream()
+        List<Standing> answers = asked.stream()
                 .map(CompletableFuture::join)
                 .flatMap(Optional::stream)
                 .toList();
+        otherClusters.forEach(this::followIfRecovered);
+        return answers;
+    }
+
+    /** The id of a recovered cluster is not in the configuration, so a node with an empty directory learns it from the members. */
+    private void followIfRecovered(String clusterId) {
+        ClusterConfig own = config.cluster();
+        if (own.id().equals(own.configuredId())
+                && own.isConfiguredOrRecovered(clusterId)
+                && !membership.standing().record().isRestored()) {
+            LOG.info("Cluster {} was recovered as {}; starting again with that id", own.id(), clusterId);
+            throw new RecoveredClusterException(clusterId);
+        }
     }
 
     private NodeStatus status() {

@@ -3,8 +3,7 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.config.ConfigException;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
-import io.serviceregistry.node.directory.LogExporter;
-import io.serviceregistry.node.directory.Restore;
+import io.serviceregistry.node.directory.Recovery;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
@@ -18,42 +17,31 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
-/**
- * The process of a node: {@code --config FILE}. With {@code --restore BACKUP} it makes the data directory and ends; with
- * {@code --export-log FILE} it writes the log of a node that does not run into a file and ends. Ends with one line on standard
- * error when it cannot do so.
- */
+/** The process of a node, or one of its {@link OfflineCommands}. If it fails, it exits with one line on standard error. */
 public final class Main {
-    private static final String USAGE =
-            "usage: registry-node --config FILE [--restore BACKUP [--beside-old] | --export-log FILE]";
-
     private Main() {}
 
-    /** Starts the node and runs until it is told to stop. */
+    /** Runs a command, or starts the node and runs until it is told to stop. */
     public static void main(String[] args) throws InterruptedException {
-        if (args.length == 1 && args[0].equals("--version")) {
-            System.out.println(Version.CURRENT);
-            return;
-        }
-        boolean beside = args.length == 5 && args[4].equals("--beside-old");
-        boolean restores = (args.length == 4 || beside) && args[2].equals("--restore");
-        boolean exports = args.length == 4 && args[2].equals("--export-log");
-        if ((args.length != 2 && !restores && !exports) || !args[0].equals("--config")) {
-            end(ExitCode.USAGE, USAGE);
-        }
         try {
-            if (restores) {
-                NodeConfig config = NodeConfigLoader.load(Path.of(args[1]), System.getenv());
-                LogSetup.apply(config.log());
-                System.out.println(Restore.of(config, Path.of(args[3]), beside, System.out::println));
-                return;
+            Arguments arguments = Arguments.parse(args);
+            switch (arguments.mode()) {
+                case VERSION -> System.out.println(Version.CURRENT);
+                case HELP -> System.out.println(Arguments.USAGE);
+                case EXPORT_LOG -> new OfflineCommands(load(arguments), arguments).exportLog();
+                case SALVAGE -> new OfflineCommands(load(arguments), arguments).salvage();
+                case RESTORE, RECOVER -> {
+                    setLibraryDefaults();
+                    new OfflineCommands(load(arguments), arguments).restore();
+                    if (arguments.start()) {
+                        run(arguments);
+                    }
+                }
+                case RUN -> {
+                    setLibraryDefaults();
+                    run(arguments);
+                }
             }
-            if (exports) {
-                System.out.println(
-                        LogExporter.export(NodeConfigLoader.load(Path.of(args[1]), System.getenv()), Path.of(args[3])));
-                return;
-            }
-            run(NodeConfigLoader.load(Path.of(args[1]), System.getenv()));
         } catch (ConfigException e) {
             end(ExitCode.CONFIG, String.valueOf(e.getMessage()));
         } catch (StartException e) {
@@ -65,8 +53,12 @@ public final class Main {
         }
     }
 
-    private static void run(NodeConfig config) throws StartException, InterruptedException {
-        LogSetup.apply(config.log());
+    /** The result depends on the data directory, which holds the id of a recovered cluster. */
+    private static NodeConfig load(Arguments arguments) {
+        return NodeConfigLoader.load(Path.of(arguments.config()), System.getenv());
+    }
+
+    private static void setLibraryDefaults() {
         // One connection of TLS 1.2 could ask for handshakes without end. HTTP/2 forbids it (RFC 9113, 9.2.1).
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         // Both Nettys, ours and Ratis', would take a stack trace of every 128th buffer. Tests within one JVM still do.
@@ -74,12 +66,25 @@ public final class Main {
         System.getProperties().putIfAbsent("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "disabled");
         // Netty would initialize Flight Recorder with the first buffer, which takes 80 ms.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+    }
+
+    private static void run(Arguments arguments) throws StartException, InterruptedException {
+        NodeConfig config = load(arguments);
+        LogSetup.apply(config.log());
         FaultHandler faults = new HaltingFaultHandler(kind -> ExitCode.of(kind).number());
         UncaughtExceptions uncaught = new UncaughtExceptions(faults);
         Thread.setDefaultUncaughtExceptionHandler(uncaught);
         CompletableFuture<Node> started = new CompletableFuture<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started, faults, uncaught), "stop"));
-        started.complete(Node.start(config, faults));
+        try {
+            started.complete(Node.start(config, faults));
+        } catch (StartException e) {
+            if (!(e.getCause() instanceof RecoveredClusterException recovered)) {
+                throw e;
+            }
+            Recovery.adopt(config, recovered.clusterId());
+            started.complete(Node.start(load(arguments), faults));
+        }
         new CountDownLatch(1).await(); // until a signal
     }
 

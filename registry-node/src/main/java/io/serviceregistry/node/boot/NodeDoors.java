@@ -139,7 +139,7 @@ record NodeDoors(
 
     private EurekaDoor eureka() {
         LocalSide local = new LocalSide(
-                cluster.id(),
+                cluster.configuredId(),
                 config.eureka().door().namespace(),
                 useCases,
                 () -> consensus.isLeaderReady() ? consensus.readyTerm() : 0,

@@ -8,6 +8,11 @@ public interface Cluster {
     /** Its name. */
     String id();
 
+    /** Returns {@code cluster.id}. Unlike {@link #id}, it outlasts a recovery, so certificates and other registries know the cluster by it. */
+    default String configuredId() {
+        return id();
+    }
+
     /** Its members in the order of their ids: those that vote, and while the membership changes also those that did. */
     List<Member> members();
 

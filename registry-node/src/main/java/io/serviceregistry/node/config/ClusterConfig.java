@@ -1,12 +1,19 @@
 package io.serviceregistry.node.config;
 
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The cluster as it is configured: its name, and the voters with whom it begins. */
-public record ClusterConfig(String id, List<Member> members) implements Cluster {
+/**
+ * The cluster as it is configured: its name, and the voters with whom it begins.
+ *
+ * @param id {@code configuredId}, or the {@link #recoveredId} in the data directory
+ * @param configuredId the value of {@code cluster.id}
+ */
+public record ClusterConfig(String id, List<Member> members, String configuredId) implements Cluster {
     /** The rule of the ids of clusters and nodes. */
     public static final String ID_RULE = "1..64 of [A-Za-z0-9._-]";
 
@@ -34,6 +41,40 @@ public record ClusterConfig(String id, List<Member> members) implements Cluster 
                     .byPort()
                     .forEach((port, address) -> checkUnique(seen, key + port.key(), address.toString()));
         }
+    }
+
+    /** Of a cluster that was never recovered. */
+    public ClusterConfig(String id, List<Member> members) {
+        this(id, members, id);
+    }
+
+    /** Returns the id of the cluster that replaces this one after the loss of a majority, such as {@code prod-r5c01d2e9}. */
+    public String recoveredId(int hashOfBackup) {
+        return recoveredPrefix(configuredId) + HexFormat.of().toHexDigits(hashOfBackup);
+    }
+
+    /** Returns true for the configured id, and for every {@link #recoveredId}. */
+    public boolean isConfiguredOrRecovered(String clusterId) {
+        return isSameOrRecovered(configuredId, clusterId);
+    }
+
+    static boolean isSameOrRecovered(String configuredId, String clusterId) {
+        return clusterId.equals(configuredId)
+                || clusterId.matches(Pattern.quote(recoveredPrefix(configuredId)) + "[0-9a-f]{8}");
+    }
+
+    /** Leaves room for the hash within the 64 characters of an id. */
+    private static String recoveredPrefix(String configuredId) {
+        return configuredId.substring(0, Math.min(configuredId.length(), 54)) + "-r";
+    }
+
+    /** Returns this cluster under the id of its data directory, if that is a {@link #recoveredId}. */
+    ClusterConfig storedIn(Path dataDir) {
+        return NodeProperties.find(dataDir)
+                .map(owner -> owner.getProperty("cluster.id"))
+                .filter(this::isConfiguredOrRecovered)
+                .map(stored -> new ClusterConfig(stored, members, configuredId))
+                .orElse(this);
     }
 
     /** Whether a text can be the id of a cluster or a node. */

@@ -83,7 +83,7 @@ final class LegacyScalars {
         try {
             Properties owner =
                     NodeProperties.in(values.directory("node.data-dir")).read().orElseGet(Properties::new);
-            return values.text("cluster.id").equals(owner.getProperty("cluster.id"))
+            return ClusterConfig.isSameOrRecovered(values.text("cluster.id"), owner.getProperty("cluster.id", ""))
                     && values.text("node.id").equals(owner.getProperty("node.id"));
         } catch (IOException | ConfigException e) {
             return false; // no directory yet, or a fault that is reported later

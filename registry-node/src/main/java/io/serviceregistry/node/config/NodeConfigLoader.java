@@ -46,7 +46,7 @@ public final class NodeConfigLoader {
         List<Member> members = sources.members();
         Path dataDir = values.directory("node.data-dir");
         return new NodeConfig(
-                new ClusterConfig(clusterId, members),
+                new ClusterConfig(clusterId, members).storedIn(dataDir),
                 new SelfConfig(
                         values.text("node.id"),
                         dataDir,

@@ -107,7 +107,7 @@ public final class ConsulDoor implements Door {
                 agent,
                 catalogs,
                 node.useCases().registrations(),
-                node.cluster().id(),
+                node.cluster().configuredId(),
                 node.consensus()::isLeaderReady,
                 node.clock());
     }

@@ -6,6 +6,7 @@ import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.storage.ChecksummedProperties;
 import io.serviceregistry.node.storage.RedundantFile;
 import io.serviceregistry.node.storage.Repairs;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +31,14 @@ import org.jspecify.annotations.Nullable;
 public final class DataDirectory implements AutoCloseable {
     private static final String FORMAT = "1";
 
+    private static final Pattern OWN_FILE =
+            Pattern.compile("raft(\\..*)?|damaged|(node|membership|addresses)\\.properties(\\..*)?");
+
     /** There from the first step of a restore to its last. */
     private static final String UNFINISHED = "restore.unfinished";
+
+    /** Holds the former data while a {@link Recovery} moves it. */
+    static final String MOVING_ASIDE = "before-recovery.unfinished";
 
     private final Path root;
     private final FileChannel lockChannel;
@@ -51,29 +59,18 @@ public final class DataDirectory implements AutoCloseable {
         return open(root, clusterId, nodeId, DataDirectory::requireWhole);
     }
 
-    /**
-     * Takes an empty directory for a node, or one that a restore has left unfinished, which is emptied. No node starts on it before
-     * {@link #restored}.
-     *
-     * @throws StartException when it cannot be written, is in use, or holds anything else
-     */
-    static DataDirectory openToRestore(Path root, String clusterId, String nodeId) throws StartException {
-        return open(root, clusterId, nodeId, DataDirectory::beginRestore);
-    }
-
     /** What is to be seen to before the directory is anybody's. */
-    private interface Preparation {
+    interface Preparation {
         void accept(Path root) throws IOException, StartException;
     }
 
-    private static DataDirectory open(Path root, String clusterId, String nodeId, Preparation prepare)
-            throws StartException {
+    static DataDirectory open(Path root, String clusterId, String nodeId, Preparation prepare) throws StartException {
         FileChannel channel = null;
         try {
             Files.createDirectories(root);
             OwnerOnly.restrict(root);
             channel = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            if (tryLock(channel) == null) {
+            if (tryLock(channel, false) == null) {
                 throw refused(root, "is in use by another process");
             }
             prepare.accept(root.toAbsolutePath());
@@ -91,12 +88,66 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static void requireWhole(Path root) throws StartException {
+        if (Files.exists(root.resolve(MOVING_ASIDE))) {
+            throw refused(root, "holds a recovery that was interrupted: run it again");
+        }
         if (Files.exists(root.resolve(UNFINISHED))) {
-            throw refused(root, "holds a restore that was cut off: restore again, or empty the directory");
+            throw refused(root, "holds a restore that was cut off: restore or recover again");
         }
     }
 
-    private static void beginRestore(Path root) throws IOException, StartException {
+    /** Returns true if the directory has a log, and no restore or recovery is unfinished. */
+    static boolean hasUsableLog(Path root) {
+        return Files.exists(root.resolve("raft"))
+                && Files.notExists(root.resolve(UNFINISHED))
+                && Files.notExists(root.resolve(MOVING_ASIDE));
+    }
+
+    /** Rejects the directory of another node or cluster. An unreadable record of the owner is no reason. */
+    static void requireNoOtherOwner(Path root, String clusterId, String nodeId) throws StartException {
+        Properties owner = NodeProperties.find(root).orElse(null);
+        if (owner != null) {
+            require(root, owner, "cluster.id", clusterId);
+            require(root, owner, "node.id", nodeId);
+        }
+    }
+
+    /** Keeps a node from starting until the result is closed, without writing to the directory. */
+    static Closeable lockToRead(Path root) throws IOException, StartException {
+        if (Files.notExists(root.resolve("lock"))) {
+            return () -> {};
+        }
+        FileChannel channel = FileChannel.open(root.resolve("lock"), StandardOpenOption.READ);
+        if (tryLock(channel, true) == null) {
+            channel.close();
+            throw refused(root, "is in use by another process: stop the node first");
+        }
+        return channel;
+    }
+
+    /** Returns the files and directories that a node writes. An operator may keep others beside them. */
+    static List<Path> ownFiles(Path root) throws IOException {
+        return content(root).stream()
+                .filter(file ->
+                        OWN_FILE.matcher(String.valueOf(file.getFileName())).matches())
+                .toList();
+    }
+
+    /** No node starts on the directory from now on until {@link #restored}. */
+    static void markUnfinished(Path root) throws IOException {
+        Files.write(root.resolve(UNFINISHED), new byte[0]);
+        force(root);
+    }
+
+    /** Calls fsync on a file or a directory. */
+    static void force(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    /** Requires an empty directory, or empties one that a restore has left unfinished. */
+    static void beginRestore(Path root) throws IOException, StartException {
         Path mark = root.resolve(UNFINISHED);
         if (Files.notExists(mark)) {
             // A restore that was killed while it wrote the mark has left only this file.
@@ -108,14 +159,12 @@ public final class DataDirectory implements AutoCloseable {
                 throw refused(
                         root,
                         "is not empty: it holds " + String.join(", ", found)
-                                + " (expected: an empty directory to restore to)");
+                                + " (expected: an empty directory to restore to; --recover moves the data aside)");
             }
             ChecksummedProperties.write(new Properties(), "A restore is under way, or was cut off.", mark);
         }
-        for (Path file : content(root)) {
-            if (!file.equals(mark)) {
-                deleteTree(file);
-            }
+        for (Path file : ownFiles(root)) {
+            deleteTree(file);
         }
     }
 
@@ -145,14 +194,12 @@ public final class DataDirectory implements AutoCloseable {
     void restored(String fingerprint) throws IOException {
         MembershipFile.writeRestored(root, fingerprint);
         Files.delete(root.resolve(UNFINISHED));
-        try (FileChannel directory = FileChannel.open(root, StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        force(root);
     }
 
-    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
+    private static @Nullable FileLock tryLock(FileChannel channel, boolean shared) throws IOException {
         try {
-            return channel.tryLock();
+            return channel.tryLock(0, Long.MAX_VALUE, shared);
         } catch (OverlappingFileLockException e) {
             return null; // held by another node in this very process
         }

@@ -38,21 +38,28 @@ public final class Restore {
             throws StartException {
         steps.accept("reading " + file);
         Backup backup = read(file);
-        String clusterId = config.cluster().id();
-        if (backup.clusterId().equals(clusterId)) {
+        String clusterId = config.cluster().configuredId();
+        if (config.cluster().isConfiguredOrRecovered(backup.clusterId())) {
             throw new StartException(
                     ExitCode.BACKUP_REFUSED,
                     "cluster.id: " + clusterId + " is the cluster of the backup " + file
-                            + " (expected: a new id, so that no node or client of the old cluster takes this one for it)");
+                            + " (expected: a new id, so that no node or client of the old cluster takes this one for it;"
+                            + " --recover keeps the configuration)");
         }
         if (!beside) {
-            steps.accept("looking for members of cluster " + backup.clusterId());
-            refuseWhileItRuns(backup, config);
+            refuseWhileItRuns(backup, config, steps);
         }
+        return write(config, clusterId, backup, DataDirectory::beginRestore, steps);
+    }
+
+    /** Writes the first state of a new cluster. {@code clear} must leave the directory marked as unfinished and without a log. */
+    static String write(
+            NodeConfig config, String clusterId, Backup backup, DataDirectory.Preparation clear, Consumer<String> steps)
+            throws StartException {
         StateImage image = Restoration.of(backup.image());
         Path dataDir = config.node().dataDir();
         try (DataDirectory directory =
-                DataDirectory.openToRestore(dataDir, clusterId, config.node().id())) {
+                DataDirectory.open(dataDir, clusterId, config.node().id(), clear)) {
             steps.accept("writing " + image.instances() + " instances to " + dataDir);
             String fingerprint = RestoredStorage.write(directory.raft(), clusterId, image);
             directory.restored(fingerprint);
@@ -65,7 +72,8 @@ public final class Restore {
         }
     }
 
-    private static void refuseWhileItRuns(Backup backup, NodeConfig config) throws StartException {
+    static void refuseWhileItRuns(Backup backup, NodeConfig config, Consumer<String> steps) throws StartException {
+        steps.accept("looking for members of cluster " + backup.clusterId());
         Optional<String> sign = OldCluster.findSign(backup, config, new Tls(config, new SystemClock()));
         if (sign.isPresent()) {
             throw new StartException(
@@ -75,7 +83,7 @@ public final class Restore {
         }
     }
 
-    private static Backup read(Path file) throws StartException {
+    static Backup read(Path file) throws StartException {
         try {
             return BackupFile.read(file);
         } catch (CorruptSnapshotException e) {

@@ -26,6 +26,11 @@ public final class LocatedMembers implements Cluster {
     }
 
     @Override
+    public String configuredId() {
+        return before.configuredId();
+    }
+
+    @Override
     public List<Member> members() {
         List<Member> members = before.members();
         Map<String, AddressEntry> entries = book.entries();

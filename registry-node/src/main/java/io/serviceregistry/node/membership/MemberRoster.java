@@ -18,6 +18,11 @@ public record MemberRoster(ClusterConfig configured, Supplier<List<Member>> logg
     }
 
     @Override
+    public String configuredId() {
+        return configured.configuredId();
+    }
+
+    @Override
     public List<Member> members() {
         List<Member> now = logged.get();
         return now.isEmpty() ? configured.members() : now;

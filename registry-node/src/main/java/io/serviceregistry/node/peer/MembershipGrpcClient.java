@@ -1,5 +1,6 @@
 package io.serviceregistry.node.peer;
 
+import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
 import io.serviceregistry.node.config.Address;
 import io.serviceregistry.node.door.NodeStatusMapper;
@@ -16,6 +17,7 @@ import java.net.NoRouteToHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -111,6 +113,13 @@ public final class MembershipGrpcClient implements Introductions {
     @Override
     public void close() {
         links.values().forEach(PeerLink::close);
+    }
+
+    /** Returns the cluster id of the node that has rejected a call because it belongs to another cluster. */
+    public static Optional<String> findOtherClusterId(@Nullable Throwable failure) {
+        return Optional.ofNullable(failure)
+                .map(Status::trailersFromThrowable)
+                .map(trailers -> trailers.get(MembershipGrpcService.CLUSTER_ID));
     }
 
     /** True when a call failed because the connection was refused or there is no way to the host, and not for somebody's silence. */

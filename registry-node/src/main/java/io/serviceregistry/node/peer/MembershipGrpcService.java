@@ -1,5 +1,6 @@
 package io.serviceregistry.node.peer;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.membership.AddressEntry;
@@ -20,6 +21,10 @@ import java.util.function.UnaryOperator;
 
 /** The door for other nodes that want to know who this one is. What comes from another cluster is refused. */
 public final class MembershipGrpcService extends MembershipServiceGrpc.MembershipServiceImplBase {
+    /** The trailer with this node's cluster id, in the rejection of a call from another cluster. */
+    static final Metadata.Key<String> CLUSTER_ID =
+            Metadata.Key.of("registry-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
+
     private final String clusterId;
     private final Membership membership;
     private final Supplier<? extends Collection<String>> voters;
@@ -98,9 +103,11 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
         if (origin.getClusterId().equals(clusterId)) {
             return false;
         }
+        Metadata trailers = new Metadata();
+        trailers.put(CLUSTER_ID, clusterId);
         observer.onError(Status.FAILED_PRECONDITION
                 .withDescription("cluster.id: " + origin.getClusterId() + " (expected: " + clusterId + ')')
-                .asRuntimeException());
+                .asRuntimeException(trailers));
         return true;
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -56,12 +57,7 @@ public final class Repairs {
     /** Creates the directory for the files that one repair removes, and deletes the oldest ones. */
     public Path newDirectory() throws IOException {
         Files.createDirectories(damaged);
-        List<Path> earlier;
-        try (Stream<Path> all = Files.list(damaged)) {
-            earlier = all.filter(each -> String.valueOf(each.getFileName()).matches("[0-9]{1,9}"))
-                    .sorted(Comparator.comparingInt(Repairs::number).reversed())
-                    .toList();
-        }
+        List<Path> earlier = directoriesNewestFirst();
         for (Path old : earlier.stream().skip(KEPT_DIRECTORIES - 1).toList()) {
             try (Stream<Path> files = Files.walk(old)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -75,6 +71,19 @@ public final class Repairs {
             names.force(true);
         }
         return directory;
+    }
+
+    /** Returns the directory of the last repair. Changes nothing. */
+    public Optional<Path> findNewestDirectory() throws IOException {
+        return Files.isDirectory(damaged) ? directoriesNewestFirst().stream().findFirst() : Optional.empty();
+    }
+
+    private List<Path> directoriesNewestFirst() throws IOException {
+        try (Stream<Path> all = Files.list(damaged)) {
+            return all.filter(each -> String.valueOf(each.getFileName()).matches("[0-9]{1,9}"))
+                    .sorted(Comparator.comparingInt(Repairs::number).reversed())
+                    .toList();
+        }
     }
 
     private static int number(Path directory) {

@@ -38,7 +38,7 @@ public final class Tls {
     /** Reads the files, unless the mode is off. */
     public Tls(NodeConfig node, Clock clock) throws StartException {
         this.config = node.tls();
-        this.names = new NodeNames(node.cluster().id());
+        this.names = new NodeNames(node.cluster().configuredId());
         this.handshakes = new Handshakes(config.mode(), clock);
         try {
             this.certificates = config.mode().takesTls()

@@ -197,7 +197,7 @@ class BackupClusterTest {
         Path data = next.config("n1").node().dataDir();
         Files.createFile(data.resolve("restore.unfinished"));
         assertThatThrownBy(() -> next.start("n1"))
-                .hasMessageContaining("holds a restore that was cut off: restore again, or empty the directory");
+                .hasMessageContaining("holds a restore that was cut off: restore or recover again");
         restore(next, file);
         next.start("n1");
         awaitReady(next);

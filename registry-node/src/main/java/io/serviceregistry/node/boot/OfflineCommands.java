@@ -1,0 +1,76 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.directory.LogExporter;
+import io.serviceregistry.node.directory.Recovery;
+import io.serviceregistry.node.directory.Restore;
+import io.serviceregistry.node.directory.Salvage;
+import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.fault.StartException;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The commands that work on the data directory of a stopped node. Each prints its summary as the last line. */
+final class OfflineCommands {
+    /** In place of a backup file: standard input or output, for a container that shares no directory with its host. */
+    private static final String STREAM = "-";
+
+    private final NodeConfig config;
+    private final Arguments arguments;
+
+    OfflineCommands(NodeConfig config, Arguments arguments) {
+        this.config = config;
+        this.arguments = arguments;
+    }
+
+    void exportLog() throws StartException {
+        System.out.println(LogExporter.export(config, Path.of(arguments.file())));
+    }
+
+    void salvage() throws StartException {
+        boolean toStream = arguments.file().equals(STREAM);
+        if (toStream) {
+            System.setOut(System.err); // nothing else may get into the backup
+        }
+        Salvage salvage = Salvage.of(config, Version.CURRENT);
+        if (toStream) {
+            salvage.writeTo(new FileOutputStream(FileDescriptor.out));
+        } else {
+            salvage.writeTo(Path.of(arguments.file()));
+        }
+        salvage.report().forEach(System.out::println);
+    }
+
+    /** Restores or recovers. */
+    void restore() throws StartException {
+        LogSetup.apply(config.log());
+        if (!arguments.file().equals(STREAM)) {
+            restore(Path.of(arguments.file()));
+            return;
+        }
+        try {
+            Path copy = Files.createTempFile("standard-input-", ".backup"); // a backup is verified before it is read
+            try {
+                try (OutputStream out = Files.newOutputStream(copy)) {
+                    System.in.transferTo(out);
+                }
+                restore(copy);
+            } finally {
+                Files.delete(copy);
+            }
+        } catch (IOException e) {
+            throw new StartException(ExitCode.BACKUP_REFUSED, "the backup cannot be read from standard input: " + e, e);
+        }
+    }
+
+    private void restore(Path backup) throws StartException {
+        System.out.println(
+                arguments.mode() == Arguments.Mode.RECOVER
+                        ? Recovery.of(config, backup, arguments.besideOld(), System.out::println)
+                        : Restore.of(config, backup, arguments.besideOld(), System.out::println));
+    }
+}

@@ -1,0 +1,102 @@
+package io.serviceregistry.node.directory;
+
+import io.serviceregistry.node.codec.Backup;
+import io.serviceregistry.node.config.ClusterConfig;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.NodeProperties;
+import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.fault.StartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces a cluster that has lost its majority by a new one with the same configuration and certificates. It differs from {@link
+ * Restore} in two ways: the new cluster id is derived from the backup and kept in the data directory, and the former data is moved aside.
+ *
+ * <p>It deletes nothing, and may be repeated after an interruption or after it has succeeded.
+ */
+public final class Recovery {
+    private @Nullable Path aside;
+
+    private Recovery() {}
+
+    /**
+     * Prepares the data directory of one member.
+     *
+     * @param beside whether to skip the check that the old cluster is stopped
+     * @param steps receives progress messages
+     * @return a summary in one line
+     */
+    public static String of(NodeConfig config, Path file, boolean beside, Consumer<String> steps)
+            throws StartException {
+        steps.accept("reading " + file);
+        Backup backup = Restore.read(file);
+        ClusterConfig cluster = config.cluster();
+        if (!cluster.isConfiguredOrRecovered(backup.clusterId())) {
+            throw new StartException(
+                    ExitCode.BACKUP_REFUSED,
+                    "the backup is of cluster " + backup.clusterId() + ", but cluster.id is " + cluster.configuredId()
+                            + " (expected: a backup of this cluster; to copy another cluster, restore its backup)");
+        }
+        // Equal for equal backups, on every machine.
+        String newId = cluster.recoveredId(Objects.hash(
+                backup.clusterId(), backup.image().logIndex(), backup.image().digest()));
+        Path dataDir = config.node().dataDir();
+        if (cluster.id().equals(newId) && DataDirectory.hasUsableLog(dataDir)) {
+            return dataDir + " was already recovered from this backup, as cluster " + newId + ": nothing changed";
+        }
+        DataDirectory.requireNoOtherOwner(dataDir, cluster.id(), config.node().id());
+        if (!beside) {
+            Restore.refuseWhileItRuns(backup, config, steps);
+        }
+        Recovery recovery = new Recovery();
+        String summary = Restore.write(config, newId, backup, recovery::moveAside, steps);
+        return recovery.aside == null ? summary : "moved the former data to " + recovery.aside + "; " + summary;
+    }
+
+    /** The directory may be a mount point, so the files move into a subdirectory. No node starts between the first and last step. */
+    private void moveAside(Path root) throws IOException {
+        Path moving = Files.createDirectories(root.resolve(DataDirectory.MOVING_ASIDE));
+        DataDirectory.force(root);
+        for (Path file : DataDirectory.ownFiles(root)) {
+            Files.move(file, moving.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        }
+        DataDirectory.force(moving);
+        DataDirectory.markUnfinished(root);
+        List<Path> moved = DataDirectory.ownFiles(moving);
+        if (moved.isEmpty()) {
+            Files.delete(moving);
+        } else {
+            int number = 1;
+            while (Files.exists(root.resolve("before-recovery-" + number))) {
+                number++;
+            }
+            aside = Files.move(moving, root.resolve("before-recovery-" + number), StandardCopyOption.ATOMIC_MOVE);
+        }
+        DataDirectory.force(root);
+    }
+
+    /** Assigns a directory without a log to the recovered cluster that its node has found at the configured addresses. */
+    public static void adopt(NodeConfig config, String recoveredId) throws StartException {
+        Path dataDir = config.node().dataDir();
+        try {
+            DataDirectory.open(dataDir, recoveredId, config.node().id(), Recovery::forgetOwner)
+                    .close();
+        } catch (IOException e) {
+            throw new StartException(
+                    ExitCode.DATA_DIRECTORY, "node.data-dir: " + dataDir + " cannot be unlocked: " + e, e);
+        }
+    }
+
+    private static void forgetOwner(Path root) throws IOException {
+        if (Files.notExists(root.resolve("raft"))) {
+            NodeProperties.in(root).delete();
+        }
+    }
+}

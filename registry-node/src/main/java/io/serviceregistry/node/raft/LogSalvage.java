@@ -1,0 +1,173 @@
+package io.serviceregistry.node.raft;
+
+import io.serviceregistry.node.codec.CommittedEntries;
+import io.serviceregistry.node.codec.CorruptLogException;
+import io.serviceregistry.node.codec.CorruptSnapshotException;
+import io.serviceregistry.node.codec.SnapshotFile;
+import io.serviceregistry.node.codec.UnknownCommandException;
+import io.serviceregistry.node.core.command.Entry;
+import io.serviceregistry.node.core.state.RegistryState;
+import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.raft.LogSegments.Segment;
+import io.serviceregistry.node.storage.Repairs;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+
+/**
+ * Builds the newest state that the files of a stopped member yield: the newest readable snapshot, and all entries that follow it without
+ * a gap, committed or not. Entries after a gap are left out, because their lease ids and preconditions depend on the missing ones.
+ *
+ * <p>Changes nothing on the disk. Blocks.
+ */
+public final class LogSalvage {
+    /**
+     * The salvaged state.
+     *
+     * @param committedIndex the highest index that the files prove committed; above that of the image if entries are lost
+     * @param warnings what was damaged or missing, one line each
+     */
+    public record Result(StateImage image, long committedIndex, List<String> warnings) {}
+
+    private static final Pattern REMOVED_SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)");
+
+    private final List<String> warnings = new ArrayList<>();
+    private final CommittedEntries decoder = new CommittedEntries();
+    private RegistryState state = new RegistryState(StateImage.empty());
+    private long term;
+    private long index = -1;
+    private long committedIndex = -1;
+    private long lastSeenIndex = -1;
+
+    private LogSalvage() {}
+
+    /**
+     * Reads the files of a member.
+     *
+     * @param storageDir as in {@link RaftSettings}
+     * @throws DamagedLogException if they yield no state at all
+     * @throws UnknownCommandException if a newer version wrote the log
+     */
+    public static Result of(Path storageDir, String clusterId) throws IOException {
+        Path group = storageDir.resolve(RatisNode.groupUuid(clusterId).toString());
+        if (!Files.isDirectory(group)) {
+            throw new DamagedLogException("it has no log of cluster " + clusterId);
+        }
+        LogSalvage salvage = new LogSalvage();
+        salvage.readMark(RatisNode.lowWaterFile(storageDir));
+        AcknowledgedMark.read(AcknowledgedMark.file(storageDir))
+                .ifPresent(mark -> salvage.lastSeenIndex = mark.index());
+        salvage.loadSnapshot(group, clusterId);
+        for (Segment segment : LogSegments.in(group.resolve("current"))) {
+            if (segment.open() || segment.last() > salvage.index) {
+                salvage.lastSeenIndex = Math.max(salvage.lastSeenIndex, segment.last());
+                salvage.replay(segment.file());
+            }
+        }
+        if (Files.exists(StorageRecovery.beside(storageDir, "fence"))) {
+            salvage.replayRemoved(new Repairs(storageDir.resolveSibling("")));
+        }
+        return salvage.result();
+    }
+
+    private void readMark(Path file) throws IOException {
+        LowWaterMark.read(file)
+                .ifPresentOrElse(
+                        mark -> committedIndex = mark.index(),
+                        () -> warnings.add(file.getFileName()
+                                + " is missing or damaged, so a loss of entries at the end cannot be detected"));
+    }
+
+    private void loadSnapshot(Path group, String clusterId) throws IOException {
+        List<Path> files = new ArrayList<>();
+        // An interrupted install leaves the snapshots in sm.tmpTIME.
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(group, "{sm,sm.tmp*}")) {
+            for (Path directory : directories) {
+                files.addAll(SnapshotDirectory.files(directory));
+            }
+        }
+        files.sort(Comparator.comparingLong(SnapshotDirectory::index).reversed());
+        for (Path file : files) {
+            committedIndex = Math.max(committedIndex, SnapshotDirectory.index(file));
+            try {
+                state = SnapshotFile.readState(file, clusterId);
+                term = state.image().scalars().term();
+                index = SnapshotDirectory.index(file);
+                state.skipTo(term, index);
+                return;
+            } catch (IOException | CorruptSnapshotException e) {
+                warnings.add(file.getFileName() + " is unreadable and was skipped: " + e.getMessage());
+            }
+        }
+    }
+
+    /** A damaged survivor that was restarted has cut its log, and waits for a leader that will never come. */
+    private void replayRemoved(Repairs repairs) throws IOException {
+        Path directory = repairs.findNewestDirectory().orElse(null);
+        if (directory == null) {
+            return;
+        }
+        warnings.add("a repair is unfinished; also reading the log files that it moved to " + directory);
+        SortedMap<Long, Path> byFirstIndex = new TreeMap<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                Matcher name = REMOVED_SEGMENT.matcher(String.valueOf(file.getFileName()));
+                if (name.lookingAt()) {
+                    byFirstIndex.put(LogSegments.numberIn(file, name.group(1)), file);
+                }
+            }
+        }
+        byFirstIndex.values().forEach(this::replay);
+    }
+
+    private void replay(Path file) {
+        try {
+            SalvagedSegment entries = new SalvagedSegment(file, warnings::add);
+            for (LogEntryProto logged = entries.next(); logged != null; logged = entries.next()) {
+                lastSeenIndex = Math.max(lastSeenIndex, logged.getIndex());
+                // A lower term marks an entry of a deposed leader that an installed snapshot has overtaken.
+                if (logged.getIndex() == index + 1 && logged.getTerm() >= term) {
+                    apply(logged);
+                }
+            }
+        } catch (UnknownCommandException e) {
+            throw e; // not damage: a newer version can read it
+        } catch (IOException | CorruptLogException e) {
+            warnings.add(file.getFileName() + " cannot be read to its end: " + e.getMessage());
+        }
+    }
+
+    private void apply(LogEntryProto logged) {
+        if (logged.hasStateMachineLogEntry()) {
+            Entry entry =
+                    decoder.read(logged.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer(), null);
+            state.beginEntry(entry.header(logged.getTerm(), logged.getIndex()));
+            entry.commands().forEach(state::apply);
+        } else {
+            state.skipTo(logged.getTerm(), logged.getIndex());
+        }
+        term = logged.getTerm();
+        index = logged.getIndex();
+    }
+
+    private Result result() throws DamagedLogException {
+        if (index < 0) {
+            throw new DamagedLogException("it has neither a readable snapshot nor the start of the log"
+                    + (warnings.isEmpty() ? "" : " (" + String.join("; ", warnings) + ')'));
+        }
+        if (lastSeenIndex > index) {
+            warnings.add("entry " + (index + 1) + " is unreadable or missing, so entries " + (index + 1) + " to "
+                    + lastSeenIndex + " are left out");
+        }
+        return new Result(state.image(), committedIndex, List.copyOf(warnings));
+    }
+}

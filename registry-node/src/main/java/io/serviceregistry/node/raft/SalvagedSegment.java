@@ -1,0 +1,91 @@
+package io.serviceregistry.node.raft;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads every entry that can be read from a segment file, including those that follow damage. Changes nothing on the disk. */
+final class SalvagedSegment {
+    private static final int HEADER_BYTES = 8;
+
+    /** Each entry starts with the tag of its term, which saves computing checksums at most offsets of a damaged range. */
+    private static final byte TERM_TAG = 0x08;
+
+    /** The search for a flipped bit takes quadratic time: seconds for this size. */
+    private static final int MAX_CORRECTED_BYTES = 1 << 16;
+
+    private final String name;
+    private final byte[] bytes;
+    private final Consumer<String> warnings;
+    private int end;
+    private int offset;
+
+    SalvagedSegment(Path file, Consumer<String> warnings) throws IOException {
+        this.name = String.valueOf(file.getFileName());
+        this.bytes = Files.readAllBytes(file);
+        this.warnings = warnings;
+        offset = name.contains(".from-byte-") ? 0 : HEADER_BYTES; // the part that StorageRecovery has cut off
+        end = bytes.length;
+        while (end > 0 && bytes[end - 1] == 0) {
+            end--; // preallocated
+        }
+    }
+
+    /** Returns the next readable entry, or null at the end of the file. */
+    @Nullable
+    LogEntryProto next() throws IOException {
+        if (offset < end && LogRecords.position(bytes, offset) == null && !correctFlippedBit()) {
+            skipDamage();
+        }
+        if (offset >= end) {
+            return null;
+        }
+        int size = LogRecords.size(bytes, offset);
+        CodedInputStream record = CodedInputStream.newInstance(bytes, offset, size - LogRecords.CHECKSUM_BYTES);
+        offset += size;
+        record.readUInt32();
+        return LogEntryProto.parseFrom(record);
+    }
+
+    private boolean correctFlippedBit() {
+        byte[] record = Arrays.copyOfRange(bytes, offset, Math.min(bytes.length, offset + MAX_CORRECTED_BYTES));
+        if (!LogRecords.hasOneFlippedBit(record)) {
+            return false;
+        }
+        for (int bit = 0; bit < Byte.SIZE * record.length; bit++) {
+            int at = bit / Byte.SIZE;
+            record[at] ^= (byte) (1 << (bit % Byte.SIZE));
+            if (LogRecords.position(record, 0) != null) {
+                bytes[offset + at] = record[at];
+                warnings.accept(name + " has a flipped bit in byte " + (offset + at) + "; its checksum corrected it");
+                return true;
+            }
+            record[at] = bytes[offset + at];
+        }
+        return false;
+    }
+
+    private void skipDamage() {
+        int from = offset;
+        do {
+            offset++;
+        } while (offset < end && !isRecordAt(offset));
+        warnings.accept(
+                offset < end
+                        ? name + " is damaged in bytes " + from + " to " + (offset - 1)
+                        : name + " ends with " + (end - from) + " unreadable bytes: a torn write, or damage");
+    }
+
+    private boolean isRecordAt(int start) {
+        int entry = start;
+        while (entry < end && entry < start + LogRecords.MAX_LENGTH_BYTES && bytes[entry] < 0) {
+            entry++;
+        }
+        return entry + 1 < end && bytes[entry + 1] == TERM_TAG && LogRecords.position(bytes, start) != null;
+    }
+}
