@@ -10,6 +10,7 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.LeaseReplacedException;
 import io.serviceregistry.client.LeaseUnknownException;
+import io.serviceregistry.client.Member;
 import io.serviceregistry.client.RegisterCondition;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
@@ -153,6 +154,23 @@ final class ChaosLoad implements AutoCloseable {
 
     private static long number(Instance instance) {
         return Long.parseLong(instance.spec().metadata().getOrDefault(NUMBER, "0"));
+    }
+
+    /** Returns true if these nodes are voting members and all members are ready; false if the cluster does not respond. */
+    boolean areReadyVoters(List<String> nodeIds) {
+        try {
+            List<Member> members = client.listMembers().members();
+            return members.stream()
+                            .allMatch(member ->
+                                    member.status() != null && member.status().ready())
+                    && members.stream()
+                            .filter(Member::voter)
+                            .map(Member::nodeId)
+                            .toList()
+                            .containsAll(nodeIds);
+        } catch (RegistryException e) {
+            return false;
+        }
     }
 
     /** How many instances are kept registered. */

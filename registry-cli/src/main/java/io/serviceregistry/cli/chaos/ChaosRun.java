@@ -11,6 +11,7 @@ import io.serviceregistry.client.RegistryClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ public final class ChaosRun implements AutoCloseable {
     private final Findings findings = new Findings();
     private final ChaosLoad load;
     private final Map<ContainerFault, Long> done = new EnumMap<>(ContainerFault.class);
+    private final List<ContainerFault> undrawn = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private final AtomicReference<Runnable> underWay = new AtomicReference<>(NOTHING);
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -103,13 +105,12 @@ public final class ChaosRun implements AutoCloseable {
 
     private List<ContainerFault> possible() {
         List<ContainerFault> left = new ArrayList<>(plan.kinds());
-        if (left.contains(ContainerFault.LOSS)) {
-            var reason = faults.whyNoLoss(nodes.get(0));
-            if (reason.isPresent()) {
-                skipped.add(ContainerFault.LOSS + ": " + reason.get());
-                say("SKIPPED: " + skipped.get(0));
-                left.removeIf(kind -> kind == ContainerFault.LOSS);
-            }
+        for (ContainerFault kind : EnumSet.copyOf(left)) {
+            faults.whyNot(kind, nodes).ifPresent(reason -> {
+                skipped.add(kind + ": " + reason);
+                say("SKIPPED: " + kind + ": " + reason);
+                left.removeIf(kind::equals);
+            });
         }
         return left;
     }
@@ -121,9 +122,13 @@ public final class ChaosRun implements AutoCloseable {
             findings.violated("Availability: the cluster does not serve before fault " + number);
             return;
         }
+        ContainerFault kind = next(kinds);
+        if (kind.changesDisk() && !awaitRedundancy()) {
+            findings.violated("Availability: not all members are ready and vote before fault " + number);
+            return;
+        }
         String leader = look.get().leader().orElse("");
         ComposeNode node = random.nextBoolean() ? nodeOf(leader) : nodes.get(random.nextInt(nodes.size()));
-        ContainerFault kind = kinds.get(random.nextInt(kinds.size()));
         Duration lasts = Duration.ofMillis(random.nextInt(LEAST_MILLIS, MOST_MILLIS));
         say("%d of %d: %s of %s%s for %.1f s"
                 .formatted(
@@ -133,7 +138,12 @@ public final class ChaosRun implements AutoCloseable {
                         node.id(),
                         node.id().equals(leader) ? ", which leads," : "",
                         lasts.toMillis() / 1e3));
-        underWay.set(faults.begin(kind, node));
+        synchronized (underWay) { // close() must not miss a fault that is being injected
+            if (closed.get()) {
+                throw new InterruptedException("the run was closed");
+            }
+            underWay.set(faults.begin(kind, node, random));
+        }
         clock.pause(lasts);
         underWay.getAndSet(NOTHING).run();
         done.merge(kind, 1L, Long::sum);
@@ -143,12 +153,30 @@ public final class ChaosRun implements AutoCloseable {
                     "Availability: the cluster does not heal: " + look.get().complaint());
             return;
         }
+        if (kind.changesDisk() && !awaitRedundancy()) {
+            findings.violated("Availability: " + node.id() + " does not vote again after its " + kind);
+            return;
+        }
         say("  well again %.1f s after its end; %,d writes, %,d reads, %,d renewals so far"
                 .formatted(
                         (clock.monotonicNanos() - endedNanos) / 1e9,
                         findings.writes(),
                         findings.reads(),
                         load.renewals()));
+    }
+
+    /** Draws without replacement, so that a short run has every kind. */
+    private ContainerFault next(List<ContainerFault> kinds) {
+        if (undrawn.isEmpty()) {
+            undrawn.addAll(kinds);
+        }
+        return undrawn.remove(random.nextInt(undrawn.size()));
+    }
+
+    /** Waits until every node votes and every member is ready, so that no other disk is being repaired or replaced. */
+    private boolean awaitRedundancy() {
+        List<String> ids = nodes.stream().map(ComposeNode::id).toList();
+        return await(() -> load.areReadyVoters(ids));
     }
 
     private ComposeNode nodeOf(String id) {
@@ -182,8 +210,12 @@ public final class ChaosRun implements AutoCloseable {
     /** Takes the last fault back, if one is under way, and ends the load. By any thread, any number of times. */
     @Override
     public void close() {
-        underWay.getAndSet(NOTHING).run();
-        if (closed.compareAndSet(false, true)) {
+        boolean first;
+        synchronized (underWay) {
+            first = closed.compareAndSet(false, true);
+            underWay.getAndSet(NOTHING).run();
+        }
+        if (first) {
             load.close();
         }
     }

@@ -49,9 +49,10 @@ final class Chaos implements Callable<Integer> {
             split = ",",
             defaultValue = "kill,pause,disconnect,loss",
             description = {
-                "Of these: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}. The last drops a third of the packets"
-                        + " that come in, and is.",
-                "skipped, loudly, without root on the engine's machine, nsenter and iptables."
+                "Any of kill, pause, disconnect, loss, tear, damage and wipe. Default: ${DEFAULT-VALUE}.",
+                "loss drops a third of the incoming packets; it needs root on the engine's machine, nsenter and iptables.",
+                "tear, damage and wipe kill a node, then append a torn write to its log, flip a bit of its log, or delete its data.",
+                "A kind that is not possible or not safe is skipped and reported."
             })
     private List<ContainerFault> kinds = List.of();
 

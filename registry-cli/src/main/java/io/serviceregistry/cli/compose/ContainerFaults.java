@@ -1,13 +1,21 @@
 package io.serviceregistry.cli.compose;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /** Does things to the containers of nodes, and takes them back. Used by one thread at a time. */
 public final class ContainerFaults {
     private static final String NETWORKS = "{{range $name, $network := .NetworkSettings.Networks}}{{$name}}\n{{end}}";
     private static final String LOSE = " INPUT ! -i lo -m statistic --mode random --probability 0.33 -j DROP";
+    private static final String ENVIRONMENT = "{{range .Config.Env}}{{.}}\n{{end}}";
+    private static final String AUTO_REPLACE = "REGISTRY_CLUSTER_AUTO_REPLACE=true";
+    private static final int MIN_NODES_TO_HEAL = 3;
 
+    private final Map<ComposeNode, NodeVolume> volumes = new HashMap<>();
     private final Program docker;
     private final Program inNetworkOf;
 
@@ -16,14 +24,37 @@ public final class ContainerFaults {
         this.inNetworkOf = inNetworkOf;
     }
 
-    /** Why packets of this node cannot be dropped; empty when they can. Tries it out. */
-    public Optional<String> whyNoLoss(ComposeNode node) {
+    /** Returns the reason why a fault cannot be injected into these nodes, or empty if it can. Changes no file. */
+    public Optional<String> whyNot(ContainerFault fault, List<ComposeNode> nodes) {
+        if (fault.losesData() && nodes.size() < MIN_NODES_TO_HEAL) {
+            return Optional.of("a cluster of fewer than " + MIN_NODES_TO_HEAL + " nodes cannot restore a node's data");
+        }
         try {
-            begin(ContainerFault.LOSS, node).run();
+            if (fault == ContainerFault.LOSS) {
+                dropPackets(nodes.get(0)).run();
+            }
+            if (fault == ContainerFault.WIPE) {
+                nodes.forEach(this::requireAutoReplace);
+            }
+            if (fault.changesDisk()) {
+                nodes.forEach(this::volume);
+            }
             return Optional.empty();
         } catch (ComposeException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    private void requireAutoReplace(ComposeNode node) {
+        if (docker.demand("inspect", "--format", ENVIRONMENT, node.container())
+                .lines()
+                .noneMatch(AUTO_REPLACE::equals)) {
+            throw new ComposeException("the environment of " + node.id() + " lacks " + AUTO_REPLACE);
+        }
+    }
+
+    private NodeVolume volume(ComposeNode node) {
+        return volumes.computeIfAbsent(node, key -> NodeVolume.of(docker, key));
     }
 
     /**
@@ -31,12 +62,11 @@ public final class ContainerFaults {
      *
      * @return ends it; to be run once
      */
-    public Runnable begin(ContainerFault fault, ComposeNode node) {
+    public Runnable begin(ContainerFault fault, ComposeNode node, RandomGenerator random) {
         String container = node.container();
         switch (fault) {
             case KILL -> {
-                docker.demand("kill", container);
-                return () -> docker.demand("start", container);
+                return kill(node);
             }
             case PAUSE -> {
                 docker.demand("pause", container);
@@ -53,13 +83,44 @@ public final class ContainerFaults {
                         network -> docker.demand("network", "connect", "--alias", node.service(), network, container));
             }
             case LOSS -> {
-                String process = docker.demand("inspect", "--format", "{{.State.Pid}}", container)
-                        .strip();
-                iptables(process, "-I");
-                return () -> iptables(process, "-D");
+                return dropPackets(node);
+            }
+            case TEAR -> {
+                return killAndChange(node, volume -> volume.tearLog(random));
+            }
+            case DAMAGE -> {
+                return killAndChange(node, volume -> volume.damageLog(random));
+            }
+            case WIPE -> {
+                return killAndChange(node, NodeVolume::wipe);
             }
         }
         throw new IllegalArgumentException("fault: " + fault + " (expected: a known one)");
+    }
+
+    private Runnable kill(ComposeNode node) {
+        docker.demand("kill", node.container());
+        return () -> docker.demand("start", node.container());
+    }
+
+    private Runnable killAndChange(ComposeNode node, Consumer<NodeVolume> change) {
+        NodeVolume volume = volume(node);
+        Runnable restart = kill(node);
+        try {
+            docker.demand("wait", node.container());
+            change.accept(volume);
+            return restart;
+        } catch (RuntimeException e) {
+            restart.run();
+            throw e;
+        }
+    }
+
+    private Runnable dropPackets(ComposeNode node) {
+        String process = docker.demand("inspect", "--format", "{{.State.Pid}}", node.container())
+                .strip();
+        iptables(process, "-I");
+        return () -> iptables(process, "-D");
     }
 
     private void iptables(String process, String action) {

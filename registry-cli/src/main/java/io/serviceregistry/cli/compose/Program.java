@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** A program with its first arguments, run again and again. */
 record Program(List<String> beginning) {
@@ -27,11 +28,15 @@ record Program(List<String> beginning) {
 
     /** The same, with more variables. */
     Ended runWith(Map<String, String> environment, String... arguments) {
+        return run(builder -> builder.environment().putAll(environment), arguments);
+    }
+
+    private Ended run(Consumer<ProcessBuilder> setup, String... arguments) {
         List<String> command = new ArrayList<>(beginning);
         command.addAll(List.of(arguments));
         try {
             ProcessBuilder builder = new ProcessBuilder(command);
-            builder.environment().putAll(environment);
+            setup.accept(builder);
             Process process = builder.start();
             process.getOutputStream().close();
             List<String> errors = new ArrayList<>();
@@ -56,7 +61,12 @@ record Program(List<String> beginning) {
 
     /** The same; what it said on standard output, when it ended well. */
     String demand(String... arguments) {
-        Ended ended = run(arguments);
+        return demandWith(builder -> {}, arguments);
+    }
+
+    /** Like {@link #demand}, with changes to the process, such as a redirection. */
+    String demandWith(Consumer<ProcessBuilder> setup, String... arguments) {
+        Ended ended = run(setup, arguments);
         if (ended.exitCode() != 0) {
             throw new ComposeException("'" + String.join(" ", beginning) + ' ' + String.join(" ", arguments)
                     + "' ended with " + ended.exitCode() + ": " + ended.lastWords());

@@ -1,16 +1,25 @@
 package io.serviceregistry.cli.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Against scripts in the place of the programs: that each fault is taken back as it was made. */
 class ContainerFaultsTest {
     private static final ComposeNode NODE = new ComposeNode("n2", "second", "c2");
+    private static final List<ComposeNode> THREE = List.of(NODE, NODE, NODE);
+
+    private final Random random = new Random(1);
 
     @TempDir
     private Path directory;
@@ -32,19 +41,19 @@ class ContainerFaultsTest {
 
     @Test
     void aKilledNodeIsStartedAgain() throws IOException {
-        faults.begin(ContainerFault.KILL, NODE).run();
+        faults.begin(ContainerFault.KILL, NODE, random).run();
         assertThat(scripts.asked("docker")).containsExactly("kill c2", "start c2");
     }
 
     @Test
     void aPausedNodeGoesOn() throws IOException {
-        faults.begin(ContainerFault.PAUSE, NODE).run();
+        faults.begin(ContainerFault.PAUSE, NODE, random).run();
         assertThat(scripts.asked("docker")).containsExactly("pause c2", "unpause c2");
     }
 
     @Test
     void aDisconnectedNodeIsBackOnAllItsNetworksUnderItsName() throws IOException {
-        faults.begin(ContainerFault.DISCONNECT, NODE).run();
+        faults.begin(ContainerFault.DISCONNECT, NODE, random).run();
         assertThat(scripts.asked("docker"))
                 .endsWith(
                         "network disconnect inner c2",
@@ -55,7 +64,7 @@ class ContainerFaultsTest {
 
     @Test
     void theRuleThatDropsPacketsIsTakenOutOfTheSameNetwork() throws IOException {
-        faults.begin(ContainerFault.LOSS, NODE).run();
+        faults.begin(ContainerFault.LOSS, NODE, random).run();
         String rule = " INPUT ! -i lo -m statistic --mode random --probability 0.33 -j DROP";
         assertThat(scripts.asked("nsenter"))
                 .containsExactly("-t 4711 -n iptables -w -I" + rule, "-t 4711 -n iptables -w -D" + rule);
@@ -63,11 +72,74 @@ class ContainerFaultsTest {
 
     @Test
     void whatCannotBeDoneIsSaidBeforehand() throws IOException {
-        assertThat(faults.whyNoLoss(NODE)).isEmpty();
+        assertThat(faults.whyNot(ContainerFault.LOSS, List.of(NODE))).isEmpty();
         ContainerFaults without = new ContainerFaults(
                 scripts.program("docker", "echo 4711\n"),
                 scripts.program("nsenter", "echo 'not permitted' >&2\nexit 1\n"));
-        assertThat(without.whyNoLoss(NODE))
+        assertThat(without.whyNot(ContainerFault.LOSS, List.of(NODE)))
                 .hasValueSatisfying(reason -> assertThat(reason).endsWith("ended with 1: not permitted"));
+    }
+
+    @Test
+    void aWipeMountsOnlyTheVolumeOfTheKilledNode() throws IOException {
+        faultsWithVolume("own_n2", "own", "n2")
+                .begin(ContainerFault.WIPE, NODE, random)
+                .run();
+        List<String> calls = scripts.asked("engine");
+        assertThat(calls.subList(calls.size() - 4, calls.size()))
+                .satisfiesExactly(
+                        call -> assertThat(call).isEqualTo("kill c2"),
+                        call -> assertThat(call).isEqualTo("wait c2"),
+                        call -> assertThat(call)
+                                .containsOnlyOnce("--volume")
+                                .contains("--volume=own_n2:/var/lib/registry ")
+                                .endsWith("-delete /var/lib/registry/data"),
+                        call -> assertThat(call).isEqualTo("start c2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', own, n2, not a volume of its Compose project",
+        "other_n2, other, n2, not a volume of its Compose project",
+        "own_n2, own, n3, not the data directory of n2"
+    })
+    void foreignDataIsNotTouched(String volume, String project, String owner, String reason) throws IOException {
+        ContainerFaults foreign = faultsWithVolume(volume, project, owner);
+        assertThat(foreign.whyNot(ContainerFault.DAMAGE, THREE)).get(STRING).contains(reason);
+        assertThatThrownBy(() -> foreign.begin(ContainerFault.WIPE, NODE, random))
+                .hasMessageContaining(reason);
+        assertThat(scripts.asked("engine")).noneMatch(call -> call.startsWith("kill") || call.contains("-delete"));
+    }
+
+    @Test
+    void dataIsLostOnlyIfTheClusterCanRestoreIt() throws IOException {
+        ContainerFaults own = faultsWithVolume("own_n2", "own", "n2");
+        assertThat(own.whyNot(ContainerFault.TEAR, List.of(NODE))).isEmpty();
+        assertThat(own.whyNot(ContainerFault.DAMAGE, THREE)).isEmpty();
+        assertThat(own.whyNot(ContainerFault.DAMAGE, List.of(NODE, NODE)))
+                .get(STRING)
+                .contains("fewer than 3 nodes");
+        assertThat(own.whyNot(ContainerFault.WIPE, THREE)).get(STRING).contains("REGISTRY_CLUSTER_AUTO_REPLACE=true");
+    }
+
+    @Test
+    void aNodeIsRestartedIfItsFilesCannotBeChanged() throws IOException {
+        ContainerFaults own = faultsWithVolume("own_n2", "own", "n2");
+        assertThatThrownBy(() -> own.begin(ContainerFault.DAMAGE, NODE, random)).isInstanceOf(ComposeException.class);
+        assertThat(scripts.asked("engine")).contains("kill c2").endsWith("start c2");
+    }
+
+    /** The container belongs to the project "own". Listing its log segments fails. */
+    private ContainerFaults faultsWithVolume(String volume, String projectOfVolume, String ownerOfData)
+            throws IOException {
+        Program docker = scripts.program("engine", """
+                case "$*" in
+                  *Mounts*) printf 'image\\n10001\\nown\\n%s\\n' ;;
+                  'volume inspect'*) echo %s ;;
+                  *node.properties) echo node.id=%s ;;
+                  *log_*) exit 1 ;;
+                esac
+                """.formatted(volume, projectOfVolume, ownerOfData));
+        return new ContainerFaults(docker, docker);
     }
 }
