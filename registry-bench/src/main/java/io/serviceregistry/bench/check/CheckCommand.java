@@ -35,6 +35,9 @@ public final class CheckCommand implements Callable<Integer> {
     /** How the files of exported logs are named. */
     public static final String ENTRIES = ".entries";
 
+    /** The name of the optional file with the entries that were committed during a run. */
+    public static final String ARCHIVE = "committed.archive";
+
     private static final int SHOWN = 20;
 
     @Parameters(paramLabel = "FILE|DIR", description = "The history, or the directory with it and the logs.")
@@ -66,7 +69,11 @@ public final class CheckCommand implements Callable<Integer> {
         for (Path file : files(place, ENTRIES)) {
             logs.add(ExportedLog.read(file));
         }
-        return HistoryCheck.of(StoredHistory.read(histories.get(0)), logs);
+        Path archive = place.resolve(ARCHIVE);
+        return HistoryCheck.of(
+                StoredHistory.read(histories.get(0)),
+                logs,
+                Files.exists(archive) ? ExportedLog.read(archive).entries() : List.of());
     }
 
     private static List<Path> files(Path directory, String ending) throws IOException {

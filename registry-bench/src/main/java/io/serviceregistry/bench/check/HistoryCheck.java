@@ -9,6 +9,7 @@ import io.serviceregistry.bench.history.HistoryWriter;
 import io.serviceregistry.bench.history.Op;
 import io.serviceregistry.bench.history.StoredHistory;
 import io.serviceregistry.bench.model.Model;
+import io.serviceregistry.proto.log.v1.ExportedEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,13 +48,23 @@ public final class HistoryCheck {
      * @param logs of the nodes; with none, only what can be told without them
      */
     public static Result of(StoredHistory history, List<ExportedLog> logs) throws IOException {
+        return of(history, logs, List.of());
+    }
+
+    /** Like {@link #of(StoredHistory, List)}, with the committed entries that were archived during the run. */
+    static Result of(StoredHistory history, List<ExportedLog> logs, List<ExportedEntry> archive) throws IOException {
         HistoryCheck check = new HistoryCheck();
         check.count(history);
         check.searchFor(history.operations());
         if (logs.isEmpty()) {
             check.undecided.add("no logs: places, leases and watches were not judged");
         } else {
-            check.replay(history, MergedLog.of(logs));
+            MergedLog merged = MergedLog.of(logs, archive);
+            if (!archive.isEmpty() && merged.firstIndex() > 0) {
+                check.undecided.add("the archive of the log has a gap: responses before entry " + merged.firstIndex()
+                        + " were not checked against the log");
+            }
+            check.replay(history, merged);
         }
         if (!history.tokenUses().isEmpty()) {
             Result revocations = new RevocationChecker(history).result();

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -42,6 +43,15 @@ public record MergedLog(
      * @throws IllegalArgumentException when they do not reach each other: some of the log is in none of them
      */
     public static MergedLog of(List<ExportedLog> logs) {
+        return of(logs, List.of());
+    }
+
+    /**
+     * Merges the logs of nodes, and fills in the entries that all of them have purged.
+     *
+     * @param archive entries that were seen committed during the run, from index 0 without a gap
+     */
+    static MergedLog of(List<ExportedLog> logs, List<ExportedEntry> archive) {
         SortedMap<Long, Map<ExportedEntry, Integer>> votes = new TreeMap<>();
         for (ExportedLog log : logs) {
             for (ExportedEntry entry : log.entries()) {
@@ -52,22 +62,41 @@ public record MergedLog(
         ExportedLog longest = logs.stream()
                 .min(Comparator.comparingLong(ExportedLog::stateIndex))
                 .orElseThrow(() -> new IllegalArgumentException("no logs"));
+        // A snapshot also proves that an entry was committed, although that node's log no longer has it.
+        long newestState =
+                logs.stream().mapToLong(ExportedLog::stateIndex).max().orElse(-1);
         long committed = votes.entrySet().stream()
-                .filter(here -> here.getValue().values().stream().anyMatch(count -> 2 * count > logs.size()))
+                .filter(here -> here.getKey() <= newestState
+                        || here.getValue().values().stream().anyMatch(count -> 2 * count > logs.size()))
                 .mapToLong(Map.Entry::getKey)
                 .max()
                 .orElse(longest.stateIndex());
+        boolean fromStart = archive.size() > longest.stateIndex();
         List<ExportedEntry> entries = new ArrayList<>();
-        for (long index = longest.stateIndex() + 1; index <= committed; index++) {
+        for (long index = fromStart ? 0 : longest.stateIndex() + 1; index <= committed; index++) {
             Map<ExportedEntry, Integer> here = votes.get(index);
-            if (here == null) {
+            if (here == null && index >= archive.size()) {
                 throw new IllegalArgumentException("entry " + index + " is in none of the logs");
             }
-            entries.add(most(here));
+            entries.add(here == null ? archive.get((int) index) : most(here));
         }
         List<ExportedEntry> uncommitted = new ArrayList<>();
         votes.tailMap(committed + 1).values().forEach(here -> uncommitted.addAll(here.keySet()));
-        return new MergedLog(longest.state(), entries, uncommitted, contradictions(logs, entries));
+        List<Violation> violations = contradictions(logs, entries);
+        if (fromStart) {
+            firstLoss(archive, entries).ifPresent(violations::add);
+        }
+        return new MergedLog(fromStart ? List.of() : longest.state(), entries, uncommitted, violations);
+    }
+
+    private static Optional<Violation> firstLoss(List<ExportedEntry> archive, List<ExportedEntry> merged) {
+        return archive.stream()
+                .filter(entry -> entry.getIndex() >= merged.size() || !entry.equals(merged.get((int) entry.getIndex())))
+                .findFirst()
+                .map(entry -> new Violation(
+                        "AckedMeansDurable",
+                        "entry " + entry.getIndex() + " of term " + entry.getTerm()
+                                + " was committed, but a majority no longer has it"));
     }
 
     private static ExportedEntry most(Map<ExportedEntry, Integer> here) {

@@ -1,41 +1,60 @@
 package io.serviceregistry.bench.cluster;
 
+import io.serviceregistry.bench.storage.UnsyncedWrites;
+import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.SystemCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.random.RandomGenerator;
 
 /**
- * A disk for each node whose power can be cut: what the node did not force is really gone afterwards, names of files in
- * directories included.
+ * A disk for each node whose power can be cut. A cut loses what the node has not synced, including the names of files, and tears
+ * the writes in progress.
  *
- * <p>Each disk is an ext4 file system in an image that lies in memory. What the kernel has not written to the image when the
- * node is killed, it would write later; so the image is copied right after the kill, and the copy, whose journal the kernel
- * replays, is the disk from then on. Two options of the mount keep the kernel from writing of its own accord what nobody forced: the
- * journal is committed every five minutes only, and a file that replaces another is not written early.
+ * <p>Each disk is an ext4 image on one shared file system in memory. A cut first freezes the shared file system, which stops all
+ * disks at the same instant: the nodes continue to write to the page cache, but no fsync returns. The frozen images therefore hold
+ * everything that was synced. Their copies become the disks, and {@link UnsyncedWrites} adds a random part of the other sectors.
+ * Two mount options keep the kernel from syncing by itself: the journal is committed only every five minutes, and a file that
+ * replaces another is not written early.
  *
- * <p>Needs root and loop devices; {@link #missing} tells. Not thread-safe.
+ * <p>Needs root and loop devices; see {@link #missing}. Not thread-safe.
  */
 public final class PowerDisks implements AutoCloseable {
     private static final String SIZE = "1g"; // sparse: takes the memory that is written to
+    private static final String SHARED_SIZE = "6g"; // for five nodes
     private static final String MOUNT = "mount -o loop,commit=300,noauto_da_alloc ";
     private static final Duration RELEASED_WITHIN = Duration.ofSeconds(15); // by processes that have been killed
     private static final Duration TRY_AGAIN = Duration.ofMillis(20);
 
+    /** The time between the freeze and the kill, in which the nodes write their next entries. */
+    private static final Duration WRITE_WINDOW = Duration.ofMillis(40);
+
+    private static final Duration TIMESTAMP_RESOLUTION = Duration.ofSeconds(1);
+
     private final Path directory;
+    private final Path memory;
     private final Path images;
+    private final Map<String, FileTime> syncedAt = new HashMap<>();
     private final List<Path> mounted = new ArrayList<>();
 
     private PowerDisks(Path directory) {
         this.directory = directory;
+        this.memory = directory.resolve("memory");
         this.images = directory.resolve("images");
     }
 
@@ -44,7 +63,7 @@ public final class PowerDisks implements AutoCloseable {
         try {
             Path trial = Files.createTempDirectory("registry-power-");
             try (PowerDisks disks = create(trial, List.of("n1"))) {
-                disks.cut(List.of("n1"));
+                disks.cut(Map.of(), new SplittableRandom(0));
                 return Optional.empty();
             } finally {
                 DirectoryTree.delete(trial);
@@ -63,11 +82,15 @@ public final class PowerDisks implements AutoCloseable {
     public static PowerDisks create(Path directory, Collection<String> nodeIds) {
         PowerDisks disks = new PowerDisks(directory);
         try {
-            disks.mount(disks.images, "mount -t tmpfs registry-power ");
+            disks.mount(disks.memory, "mount -t tmpfs registry-power ");
+            Path shared = disks.memory.resolve("shared.ext4"); // tmpfs itself cannot be frozen
+            SystemCommand.run("truncate -s " + SHARED_SIZE + ' ' + shared);
+            SystemCommand.run("mkfs.ext4 -q -F -O ^has_journal -N 64 " + shared);
+            disks.mount(disks.images, "mount -o loop,noatime " + shared + ' ');
             for (String nodeId : nodeIds) {
                 Path image = disks.image(nodeId);
                 SystemCommand.run("truncate -s " + SIZE + ' ' + image);
-                SystemCommand.run("mkfs.ext4 -q -F " + image);
+                SystemCommand.run("mkfs.ext4 -q -F -J size=4 -N 8192 " + image);
                 disks.mount(disks.disk(nodeId), MOUNT + image + ' ');
                 Files.delete(disks.disk(nodeId).resolve("lost+found")); // a node refuses what is not its own
             }
@@ -81,22 +104,46 @@ public final class PowerDisks implements AutoCloseable {
         }
     }
 
-    /** Cuts the power of nodes that have just been killed, all at once, and gives it back: they can be started again. */
-    public void cut(Collection<String> nodeIds) {
-        for (String nodeId : nodeIds) {
-            SystemCommand.run("cp --sparse=always " + image(nodeId) + ' ' + left(nodeId));
+    /** Cuts the power of nodes at the same instant, which kills their processes. The nodes can be restarted on return. */
+    public void cut(Map<String, ServerProcess> nodes, RandomGenerator random) {
+        freezeAndKill(nodes);
+        try {
+            for (String nodeId : new TreeSet<>(nodes.keySet())) {
+                UnsyncedWrites unsynced =
+                        UnsyncedWrites.read(disk(nodeId), syncedAt.getOrDefault(nodeId, FileTime.fromMillis(0)));
+                unmount(disk(nodeId));
+                Files.delete(image(nodeId));
+                SystemCommand.run("cp --sparse=always " + left(nodeId) + ' ' + image(nodeId));
+                mount(disk(nodeId), MOUNT + image(nodeId) + ' ');
+                unsynced.tear(disk(nodeId), random);
+                syncedAt.put(nodeId, FileTime.from(Instant.now().minus(TIMESTAMP_RESOLUTION)));
+            }
+            SystemCommand.run("sync -f " + images); // otherwise the next freeze has to write the images first
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        for (String nodeId : nodeIds) {
-            unmount(disk(nodeId));
-            SystemCommand.run("mv " + left(nodeId) + ' ' + image(nodeId));
-            mount(disk(nodeId), MOUNT + image(nodeId) + ' ');
+    }
+
+    /** Synchronized with {@link #close}, which a shutdown hook may call: a frozen file system would block it. */
+    private synchronized void freezeAndKill(Map<String, ServerProcess> nodes) {
+        SystemCommand.run("fsfreeze --freeze " + images);
+        try {
+            LockSupport.parkNanos(WRITE_WINDOW.toNanos());
+            // A process that is blocked in fsync exits only after the thaw, but it executes no further instruction.
+            nodes.values().forEach(process -> process.signal("KILL"));
+            for (String nodeId : nodes.keySet()) {
+                SystemCommand.run("cp --sparse=always " + image(nodeId) + ' ' + left(nodeId));
+            }
+        } finally {
+            SystemCommand.run("fsfreeze --unfreeze " + images);
         }
+        ServerProcess.killAll(nodes.values());
     }
 
     /** Copies what is on the disks beside them, where {@link #close} leaves it. */
     public void keep() {
         mounted.stream()
-                .filter(point -> !point.equals(images))
+                .filter(point -> !point.equals(images) && !point.equals(memory))
                 .forEach(point -> SystemCommand.run("cp -a " + point + ' ' + point + ".kept"));
     }
 
@@ -109,7 +156,7 @@ public final class PowerDisks implements AutoCloseable {
     }
 
     private Path left(String nodeId) {
-        return images.resolve(nodeId + ".left");
+        return memory.resolve(nodeId + ".left");
     }
 
     private void mount(Path point, String command) {
@@ -145,10 +192,10 @@ public final class PowerDisks implements AutoCloseable {
      * @throws IllegalStateException when one cannot be taken away; the others are
      */
     @Override
-    public void close() {
+    public synchronized void close() {
         RuntimeException failure = null;
         List<Path> lastFirst = new ArrayList<>(mounted);
-        lastFirst.sort(Comparator.comparing((Path point) -> point.equals(images)));
+        Collections.reverse(lastFirst);
         for (Path point : lastFirst) {
             try {
                 unmount(point);

@@ -65,6 +65,11 @@ final class ClusterWatch {
         highestTerm.accumulateAndGet(status.getTerm(), Math::max);
     }
 
+    /** Stops reporting the status of a process that has exited. Its commit index still counts. */
+    void forget(String node) {
+        latest.computeIfPresent(node, (id, seen) -> new Seen(seen.status(), seen.atNanos() - FRESH_NANOS));
+    }
+
     /** What a node said a moment ago; empty when it is silent. */
     Optional<StatusResponse> status(String node) {
         Seen seen = latest.get(node);

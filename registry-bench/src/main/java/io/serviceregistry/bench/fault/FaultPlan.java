@@ -179,6 +179,30 @@ public record FaultPlan(
                 directory);
     }
 
+    /** Returns true if the load has no lease holders, and fewer clients and readers. */
+    boolean isLight() {
+        return kept + late == 0;
+    }
+
+    /** Returns this plan with a {@linkplain #isLight light} load. */
+    FaultPlan withLightLoad() {
+        return new FaultPlan(
+                seed,
+                nodes,
+                kills,
+                pauses,
+                isolations,
+                0,
+                0,
+                pace,
+                stopAtFirst,
+                secure,
+                httpWriters,
+                java,
+                settings,
+                directory);
+    }
+
     /** The same with so many times the usual load on keys. */
     public FaultPlan withPace(int newPace) {
         return new FaultPlan(

@@ -35,14 +35,16 @@ import picocli.CommandLine.Spec;
             "2:wrong usage"
         })
 public final class FaultsCommand implements Callable<Integer> {
-    private static final String SECURED = "leader, outage, churn, power and storm";
+    private static final String SECURED = "leader, outage, churn, power, partial-power, damage and storm";
 
     /** What a run does. */
     enum Name {
         LEADER((command, plan, progress) -> FaultRun.run(plan.withHttpWriters(), Scenario.leader(plan), progress)),
         OUTAGE((command, plan, progress) -> FaultRun.run(plan, Scenario.outage(), progress)),
         CHURN((command, plan, progress) -> ChurnRun.run(plan, command.lasts(), progress)),
-        POWER((command, plan, progress) -> FaultRun.run(plan, Scenario.power(command.cuts), progress)),
+        POWER((command, plan, progress) -> PowerRun.run(plan, command.cuts, progress)),
+        PARTIAL_POWER((command, plan, progress) -> FaultRun.run(plan, Scenario.power(command.cuts), progress)),
+        DAMAGE((command, plan, progress) -> DamageRun.run(plan, command.faults, progress)),
         WATCH((command, plan, progress) -> WatchRun.run(plan, command.lasts(), progress)),
         STORM((command, plan, progress) -> FaultRun.run(plan, Scenario.storm(plan, command.faults), progress)),
         KILLS((command, plan, progress) -> KillsRun.run(plan, progress)),
@@ -54,6 +56,11 @@ public final class FaultsCommand implements Callable<Integer> {
 
         Name(Run run) {
             this.run = run;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
@@ -71,7 +78,9 @@ public final class FaultsCommand implements Callable<Integer> {
                 "leader: the faults below at random moments, aimed at the leader.",
                 "outage: all nodes down for three times the longest TTL.",
                 "churn: another leader every 3 s.",
-                "power: power cuts of one node and of all, also just after a vote; needs root and loop devices.",
+                "power: power cuts of all nodes at once, which tear unsynced writes; needs root and loop devices.",
+                "partial-power: such cuts of one node, and of the other nodes just after a vote.",
+                "damage: random damage to a file of one node, while another node is down or partitioned.",
                 "watch: a hundred watches over fifty busy services, nodes killed.",
                 "storm: faults of many kinds, of processes, disks, clocks and the network, one after another and two at once.",
                 "kills: the leader killed again and again; for how long is no write acknowledged?",
@@ -91,10 +100,13 @@ public final class FaultsCommand implements Callable<Integer> {
     @Option(names = "--isolations", defaultValue = "30", description = "Default: ${DEFAULT-VALUE}")
     private int isolations;
 
-    @Option(names = "--cuts", defaultValue = "30", description = "Power cuts, of power. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--cuts",
+            defaultValue = "30",
+            description = "Power cuts, of power and partial-power. Default: ${DEFAULT-VALUE}")
     private int cuts;
 
-    @Option(names = "--faults", defaultValue = "60", description = "Of storm. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--faults", defaultValue = "60", description = "Of storm and damage. Default: ${DEFAULT-VALUE}")
     private int faults;
 
     @Option(
@@ -152,7 +164,14 @@ public final class FaultsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (secure
-                && !EnumSet.of(Name.LEADER, Name.OUTAGE, Name.CHURN, Name.POWER, Name.STORM)
+                && !EnumSet.of(
+                                Name.LEADER,
+                                Name.OUTAGE,
+                                Name.CHURN,
+                                Name.POWER,
+                                Name.PARTIAL_POWER,
+                                Name.DAMAGE,
+                                Name.STORM)
                         .contains(scenario)) {
             throw new ParameterException(spec.commandLine(), "--secure goes with the scenarios " + SECURED + " alone");
         }
@@ -196,11 +215,11 @@ public final class FaultsCommand implements Callable<Integer> {
     private String again(long theSeed) {
         String more = scenario == Name.LEADER
                 ? " --kills %d --pauses %d --isolations %d".formatted(kills(), pauses, isolations)
-                : " --scenario " + scenario.name().toLowerCase(Locale.ROOT);
-        if (scenario == Name.POWER) {
+                : " --scenario " + scenario;
+        if (scenario == Name.POWER || scenario == Name.PARTIAL_POWER) {
             more += " --cuts " + cuts;
         }
-        if (scenario == Name.STORM) {
+        if (scenario == Name.STORM || scenario == Name.DAMAGE) {
             more += " --faults " + faults;
         }
         if (scenario == Name.CHURN || scenario == Name.WATCH) {

@@ -38,8 +38,10 @@ final class FinalExamination {
         if (!cluster.load().recorded().awaitProgress()) {
             violations.add(new Violation("Availability", "a node does not serve although the cluster is healthy"));
         }
-        // A lease that was not renewed because of the last fault lapses within a TTL from now.
-        cluster.elapse(Load.LONGEST_TTL.plusSeconds(1));
+        if (cluster.load().hasLeaseHolders()) {
+            // A lease that was not renewed because of the last fault lapses within a TTL from now.
+            cluster.elapse(Load.LONGEST_TTL.plusSeconds(1));
+        }
         cluster.load().recorded().finish();
         // From here on every node has applied everything that was answered: its own state must show it.
         if (!isWhole("at the end")) {

@@ -64,12 +64,19 @@ final class Load implements AutoCloseable {
      * @param calls to a node that says how often leases have lapsed
      */
     void start(NodeCalls calls, Consumer<String> progress) {
-        progress.accept("registering " + plan.kept() + " instances to keep, " + plan.late() + " to renew late");
         recorded.start();
+        if (!hasLeaseHolders()) {
+            return;
+        }
+        progress.accept("registering " + plan.kept() + " instances to keep, " + plan.late() + " to renew late");
         kept.register(plan.kept(), TTLS);
         progress.accept("waiting until no lease has lapsed for a TTL");
         awaitCalm(calls);
         late.register(plan.late());
+    }
+
+    boolean hasLeaseHolders() {
+        return !plan.isLight();
     }
 
     /** Waits until no kept lease has lapsed for longer than a TTL: the cluster and its clients are warm. */

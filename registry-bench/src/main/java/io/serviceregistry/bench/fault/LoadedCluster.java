@@ -90,6 +90,7 @@ final class LoadedCluster extends WatchedCluster implements Ground {
 
     @Override
     public synchronized void restart(String node) {
+        watch().forget(node);
         super.restart(node);
         down.remove(node);
     }
@@ -102,6 +103,10 @@ final class LoadedCluster extends WatchedCluster implements Ground {
     @Override
     public void growLog() {
         Ballast.write(cluster());
+    }
+
+    boolean hasNetwork() {
+        return surroundings.hasNetwork();
     }
 
     @Override

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +43,11 @@ import org.jspecify.annotations.Nullable;
  * Does all kinds of operations on a few instances that others do them on too, at some nodes, sick or not, one at a time, and records
  * them. What it asks for is often refused: leases that are not its own any more, revisions that have moved.
  */
-final class MixedClient implements Runnable {
+final class MixedClient {
     private static final int INSTANCES = 3;
     private static final int MAX_ATTEMPTS = 4;
+    private static final int MIN_PADDING = 1_000;
+    private static final int MAX_PADDING = 3_000;
     private static final long RETRY_NANOS = Duration.ofMillis(60).toNanos();
     private static final Duration SHORT = Duration.ofMillis(400);
     private static final Duration LONG = Duration.ofMillis(1_500);
@@ -89,11 +92,24 @@ final class MixedClient implements Runnable {
         stopping = true;
     }
 
-    @Override
-    public void run() {
+    /** Performs operations of all kinds until stopped, but only while {@code enabled} is true. */
+    void run(BooleanSupplier enabled) {
         while (!stopping) {
             LockSupport.parkNanos(random.nextLong(maxThinkNanos));
-            step(key());
+            if (enabled.getAsBoolean()) {
+                step(key());
+            }
+        }
+    }
+
+    /** Like {@link #run}, but only registers instances whose log entries span several sectors, without a pause. */
+    void runLargeWrites(BooleanSupplier enabled) {
+        while (!stopping) {
+            if (enabled.getAsBoolean()) {
+                register(key(), "x".repeat(random.nextInt(MIN_PADDING, MAX_PADDING)));
+            } else {
+                LockSupport.parkNanos(maxThinkNanos);
+            }
         }
     }
 
@@ -107,7 +123,7 @@ final class MixedClient implements Runnable {
     private void step(InstanceKey key) {
         int dice = random.nextInt(100);
         if (dice < 22) {
-            register(key);
+            register(key, "");
         } else if (dice < 44) {
             renew(key);
         } else if (dice < 58) {
@@ -123,7 +139,7 @@ final class MixedClient implements Runnable {
         }
     }
 
-    private void register(InstanceKey key) {
+    private void register(InstanceKey key, String padding) {
         LeasePolicy.Builder lease = LeasePolicy.newBuilder();
         switch (random.nextInt(4)) {
             case 0 -> lease.setNoTtl(true);
@@ -135,7 +151,7 @@ final class MixedClient implements Runnable {
                 .setRequestId(nextId())
                 .setInstance(InstanceSpec.newBuilder()
                         .setKey(key)
-                        .putMetadata("value", number + "-" + ++values)
+                        .putMetadata("value", number + "-" + ++values + padding)
                         .setLease(lease));
         int dice = random.nextInt(10);
         if (dice < 3) {

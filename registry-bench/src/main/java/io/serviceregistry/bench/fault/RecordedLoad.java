@@ -32,10 +32,13 @@ import java.util.function.Function;
  */
 final class RecordedLoad implements AutoCloseable {
     private static final int CLIENTS = 12;
+    private static final int LIGHT_CLIENTS = 3;
     private static final int CLIENTS_OF_A_NODE = 2;
+    private static final int LARGE_WRITERS = 3;
     private static final Duration THINK = Duration.ofMillis(160);
     private static final Duration THINK_AT_A_NODE = Duration.ofMillis(80);
     private static final Duration READ = Duration.ofMillis(25);
+    private static final Duration LIGHT_READ = Duration.ofMillis(100);
     private static final long STREAM_MILLIS = 90; // a signal takes some ten to arrive
     private static final long STREAM_STEP_MILLIS = 3;
     private static final int STREAM_READS = 2;
@@ -48,11 +51,12 @@ final class RecordedLoad implements AutoCloseable {
 
     private final Path directory;
     private final Path file;
-    private final int pace;
+    private final Duration readInterval;
     private final Recorder history;
     private final Optional<RevokedTokens> tokens;
     private final Optional<HttpWriters> httpWriters;
     private final List<MixedClient> clients = new ArrayList<>();
+    private final List<MixedClient> largeWriters = new ArrayList<>();
     private final Map<String, Readers> readers = new LinkedHashMap<>();
     private final List<Watcher> watchers = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(BackgroundThreads.named("client"));
@@ -60,6 +64,9 @@ final class RecordedLoad implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("read"));
     private final ScheduledExecutorService watchTimer =
             Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("watch"));
+    private boolean largeWritersStarted;
+    private volatile boolean writesLargeEntries;
+    private volatile boolean suspended;
 
     /**
      * A load that has not begun.
@@ -75,7 +82,7 @@ final class RecordedLoad implements AutoCloseable {
             SplittableRandom seeds) {
         directory = plan.directory().resolve("recording");
         file = directory.resolve("clients" + CheckCommand.HISTORY);
-        pace = plan.pace();
+        readInterval = (plan.isLight() ? LIGHT_READ : READ).dividedBy(plan.pace());
         history = new Recorder(file, sick);
         List<String> nodes = cluster.ids();
         List<NodeCalls> all = nodes.stream().map(connect).toList();
@@ -83,14 +90,14 @@ final class RecordedLoad implements AutoCloseable {
                 ? Optional.of(new RevokedTokens(all, cluster.operator().token(), history, seeds.split()))
                 : Optional.empty();
         List<BusyServices> services = new ArrayList<>(List.of(new BusyServices("mixed", 3)));
-        for (int i = 0; i < CLIENTS; i++) {
+        for (int i = 0; i < (plan.isLight() ? LIGHT_CLIENTS : CLIENTS); i++) {
             add(all, services.get(0), THINK, seeds);
         }
         for (String node : nodes) {
             BusyServices ofNode = new BusyServices("through-" + node, 1);
             services.add(ofNode);
-            for (int i = 0; i < CLIENTS_OF_A_NODE; i++) {
-                add(List.of(connect.apply(node)), ofNode, THINK_AT_A_NODE.dividedBy(pace), seeds);
+            for (int i = 0; i < (plan.isLight() ? 1 : CLIENTS_OF_A_NODE); i++) {
+                add(List.of(connect.apply(node)), ofNode, THINK_AT_A_NODE.dividedBy(plan.pace()), seeds);
             }
         }
         for (String node : nodes) {
@@ -110,6 +117,10 @@ final class RecordedLoad implements AutoCloseable {
         httpWriters = plan.httpWriters()
                 ? Optional.of(new HttpWriters(new HttpCalls(cluster, seeds.split())))
                 : Optional.empty();
+        for (int i = 1; i <= LARGE_WRITERS; i++) {
+            largeWriters.add(new MixedClient(
+                    clients.size() + i, all, new BusyServices("large", 1), READ, history, seeds.split()));
+        }
     }
 
     private void add(List<NodeCalls> nodes, BusyServices services, Duration maxThink, SplittableRandom seeds) {
@@ -118,15 +129,55 @@ final class RecordedLoad implements AutoCloseable {
 
     /** Begins. */
     void start() {
-        clients.forEach(threads::execute);
+        clients.forEach(client -> threads.execute(() -> client.run(() -> !suspended)));
         tokens.ifPresent(threads::execute);
         httpWriters.ifPresent(threads::execute);
         watchers.forEach(Watcher::open);
         var unused = readTimer.scheduleAtFixedRate(
-                () -> readers.values().forEach(Readers::read),
+                () -> {
+                    if (!suspended) {
+                        readers.values().forEach(Readers::read);
+                    }
+                },
                 0,
-                READ.dividedBy(pace).toNanos(),
+                readInterval.toNanos(),
                 TimeUnit.NANOSECONDS);
+    }
+
+    /** Suspends or resumes the clients and readers. */
+    void suspend(boolean suspend) {
+        suspended = suspend;
+    }
+
+    /** Starts or stops additional writes whose log entries span several sectors. */
+    void writeLargeEntries(boolean write) {
+        writesLargeEntries = write;
+        if (!largeWritersStarted) {
+            largeWritersStarted = true;
+            largeWriters.forEach(writer -> threads.execute(() -> writer.runLargeWrites(() -> writesLargeEntries)));
+        }
+    }
+
+    /**
+     * Waits until the cluster has acknowledged {@code count} more writes, one of them sent after this call.
+     *
+     * @throws IllegalStateException if it does not do so in time
+     */
+    void awaitWrites(int count) {
+        long startNanos = history.nanos();
+        long goal = writes() + count;
+        if (!Waiting.until(() -> writes() >= goal && history.lastWriteCallNanos() > startNanos)) {
+            throw new IllegalStateException("the cluster has a majority, but does not acknowledge writes");
+        }
+    }
+
+    private long writes() {
+        return readers.keySet().stream().mapToLong(history::writesThrough).sum();
+    }
+
+    /** Returns the directory of the recording. */
+    Path directory() {
+        return directory;
     }
 
     /** What is recorded, and how far it is. */
@@ -178,6 +229,7 @@ final class RecordedLoad implements AutoCloseable {
 
     private void stopAsking() {
         clients.forEach(MixedClient::stop);
+        largeWriters.forEach(MixedClient::stop);
         tokens.ifPresent(RevokedTokens::stop);
         httpWriters.ifPresent(HttpWriters::stop);
         threads.shutdown();

@@ -59,14 +59,24 @@ public record Scenario(List<Kind> kinds, int faults, boolean atLeader, boolean i
         return around -> new Scenario(List.of(ProcessFaults.OUTAGE), 1, false, false);
     }
 
-    /** So many power cuts, of one node or of all. */
+    /** Disks whose power can be cut. {@link FaultRun} injects the partial cuts; {@link PowerRun} cuts all nodes instead. */
     static Recipe power(int cuts) {
         return around -> {
             boolean possible = around.has(cuts + " power cuts", PowerDisks.missing());
             if (possible) {
                 around.addPower();
             }
-            return new Scenario(PowerCuts.ALL, possible ? cuts : 0, false, false);
+            return new Scenario(PowerCuts.PARTIAL, possible ? cuts : 0, false, false);
+        };
+    }
+
+    /** A network that can be partitioned, for {@link DamageRun}. */
+    static Recipe damage(int faults) {
+        return around -> {
+            if (around.has("partitions", NetworkNamespaces.missing())) {
+                around.addNetwork();
+            }
+            return new Scenario(List.of(), faults, false, false);
         };
     }
 

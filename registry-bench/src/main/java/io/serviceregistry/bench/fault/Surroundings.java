@@ -79,6 +79,10 @@ final class Surroundings implements AutoCloseable {
         return List.copyOf(skipped);
     }
 
+    boolean hasNetwork() {
+        return network != null;
+    }
+
     NetworkNamespaces network() {
         return there(network);
     }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,11 +23,10 @@ public final class PowerCuts {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
     private static final String VOTE_FILE = "raft-meta";
 
-    /** Of one, of all, and of all once somebody has voted. */
-    public static final List<Kind> ALL = List.of(
+    /** Cuts that hit one node, or hit the nodes at different times. */
+    public static final List<Kind> PARTIAL = List.of(
             Kind.of("power cut of the leader", Reach.LEADER, PowerCuts::cut),
             Kind.of("power cut of a follower", Reach.FOLLOWER, PowerCuts::cut),
-            Kind.of("power cut of all nodes", Reach.ALL, PowerCuts::cut),
             Kind.of(
                     "power cut of the leader, and of all others once one has voted",
                     Reach.LEADER,
@@ -34,9 +34,11 @@ public final class PowerCuts {
 
     private PowerCuts() {}
 
-    private static Injury cut(Ground ground, List<String> nodes, RandomGenerator random) {
-        ground.kill(nodes);
-        ground.disks().cut(nodes);
+    /** Cuts the power of the nodes at the same instant. Undoing the result restarts them. */
+    public static Injury cut(Ground ground, List<String> nodes, RandomGenerator random) {
+        nodes.forEach(ground::attack);
+        nodes.forEach(ground::mayEnd);
+        ground.disks().cut(nodes.stream().collect(Collectors.toMap(node -> node, ground::process)), random);
         return Injury.of(Kind.between(0, 2_000, random), () -> nodes.forEach(ground::restart));
     }
 

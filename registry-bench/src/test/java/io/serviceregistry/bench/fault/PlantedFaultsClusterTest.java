@@ -29,6 +29,7 @@ class PlantedFaultsClusterTest {
     private static final PlantedBugs FOUND = new PlantedBugs("three real nodes");
     private static final int MANY_LATE = 300; // some of them must come right after the death of a leader
     private static final int CUTS = 12;
+    private static final int DAMAGED_FILES = 15; // five chances; the run stops at the first violation
 
     /** And a new leader comes only when followers have dropped the renewals that waited for it, which they do after a second. */
     private static final String NO_GRACE = """
@@ -112,12 +113,22 @@ class PlantedFaultsClusterTest {
                 .as("SKIPPED: power cuts need loop devices")
                 .isEmpty();
         long beganNanos = System.nanoTime();
-        Report report = FaultRun.run(plan("LATE_FORCES"), Scenario.power(CUTS), System.out::println);
+        Report report = PowerRun.run(plan("LATE_FORCES"), CUTS, System.out::println);
         System.out.println(report.text());
         assertThat(report.violations()).extracting(Violation::promise).contains("AckedMeansDurable");
         String promises =
                 report.violations().stream().map(Violation::promise).distinct().collect(Collectors.joining(", "));
         found("entries are acknowledged before they are forced to the disk", promises, beganNanos);
+    }
+
+    /** The damaged node helps to elect a leader that lacks acknowledged writes. */
+    @Test
+    void aMissingVotingFenceIsFound() {
+        long startNanos = System.nanoTime();
+        Report report = DamageRun.run(plan("NO_VOTING_FENCE"), DAMAGED_FILES, System.out::println);
+        System.out.println(report.text());
+        assertThat(report.violations()).extracting(Violation::promise).contains("AckedMeansDurable");
+        found("a node that has lost log entries votes", "AckedMeansDurable", startNanos);
     }
 
     private FaultPlan plan(String planted) {

@@ -1,0 +1,54 @@
+package io.serviceregistry.bench.fault;
+
+import io.serviceregistry.bench.storm.PowerCuts;
+import java.time.Duration;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+
+/** Cuts the power of all nodes at once, while they write entries of several sectors. */
+final class PowerRun implements StorageRun.Faults {
+    /** Acknowledged writes of all sizes between the recovery and the next cut. */
+    private static final int MIN_WRITES = 8;
+
+    private static final int MAX_WRITES = 24;
+
+    private final LoadedCluster cluster;
+    private final int cuts;
+    private final SplittableRandom random;
+    private final Consumer<String> progress;
+
+    private PowerRun(LoadedCluster cluster, int cuts, long seed, Consumer<String> progress) {
+        this.cluster = cluster;
+        this.cuts = cuts;
+        this.random = new SplittableRandom(seed);
+        this.progress = progress;
+    }
+
+    static Report run(FaultPlan plan, int cuts, Consumer<String> progress) {
+        return StorageRun.run(
+                plan,
+                Scenario.power(cuts),
+                progress,
+                (scenario, cluster) -> new PowerRun(cluster, cuts, plan.seed(), progress));
+    }
+
+    @Override
+    public void inject(int number) {
+        RecordedLoad load = cluster.load().recorded();
+        load.writeLargeEntries(true);
+        load.awaitWrites(random.nextInt(MIN_WRITES, MAX_WRITES));
+        progress.accept(number + " of " + cuts + ": power cut of all nodes");
+        PowerCuts.cut(cluster, cluster.nodes(), random);
+        load.writeLargeEntries(false);
+        load.suspend(true); // refused connections would take CPU time from the starting nodes
+        cluster.nodes().forEach(cluster::restart);
+        Waiting.until(Duration.ofSeconds(30), () -> cluster.leader().isPresent());
+        load.suspend(false);
+    }
+
+    @Override
+    public Map<String, String> counts() {
+        return Map.of();
+    }
+}
