@@ -70,6 +70,7 @@ class RegistryStatePropertyTest {
                     assertThat(new RegistryState(live.image()))
                             .usingRecursiveComparison()
                             .ignoringFields("commandIndex") // of the entry, not of the state
+                            .ignoringFieldsMatchingRegexes(".*\\.last(Key|Value|Service)") // caches of the last lookup
                             .isEqualTo(live);
                 }
             }
