@@ -1,7 +1,8 @@
 package io.serviceregistry.bench.doors;
 
-import io.serviceregistry.bench.doors.HttpConnection.Answer;
-import io.serviceregistry.bench.doors.HttpConnection.Request;
+import io.serviceregistry.bench.load.HttpConnection;
+import io.serviceregistry.bench.load.HttpConnection.Answer;
+import io.serviceregistry.bench.load.HttpConnection.Request;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.OpenLoop;
 import io.serviceregistry.bench.load.Phases;

@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.doors;
 
-import io.serviceregistry.bench.doors.HttpConnection.Answer;
-import io.serviceregistry.bench.doors.HttpConnection.Request;
+import io.serviceregistry.bench.load.HttpConnection.Answer;
+import io.serviceregistry.bench.load.HttpConnection.Request;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.OpenLoop;
 import java.util.Locale;

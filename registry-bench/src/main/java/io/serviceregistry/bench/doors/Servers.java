@@ -3,8 +3,9 @@ package io.serviceregistry.bench.doors;
 import io.netty.channel.EventLoop;
 import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.doors.HttpConnection.Request;
 import io.serviceregistry.bench.load.Caller;
+import io.serviceregistry.bench.load.HttpConnection;
+import io.serviceregistry.bench.load.HttpConnection.Request;
 import io.serviceregistry.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,7 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
     }
 
     HttpConnection connect(int client) {
-        return new HttpConnection(loop, ports.get(client % ports.size()));
+        return new HttpConnection(loop, ports.get(client % ports.size()), true);
     }
 
     /** So many clients, who together send request 0, 1, 2 and on. */

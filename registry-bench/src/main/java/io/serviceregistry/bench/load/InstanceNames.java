@@ -2,12 +2,13 @@ package io.serviceregistry.bench.load;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Names of instances that are not there yet, ten to a service. Thread-safe. */
+/** Generates the names of instances, ten for each service. Thread-safe. */
 public final class InstanceNames {
     /** Instances of each service. */
     public static final int PER_SERVICE = 10;
 
     private final String prefix;
+    private final long distinct;
     private final AtomicLong next = new AtomicLong();
 
     /**
@@ -19,15 +20,22 @@ public final class InstanceNames {
      */
     public record Name(String service, String id, long number) {}
 
-    /** Names that begin like this. */
+    /** Creates names that never repeat. */
     public InstanceNames(String prefix) {
+        this(prefix, Long.MAX_VALUE);
+    }
+
+    /** Creates names that repeat after {@code distinct} instances. Their numbers, and so their addresses, keep counting. */
+    public InstanceNames(String prefix, long distinct) {
         this.prefix = prefix;
+        this.distinct = distinct;
     }
 
     /** The next one. */
     public Name next() {
         long number = next.getAndIncrement();
-        return new Name(service(number / PER_SERVICE), "i-" + number % PER_SERVICE, number);
+        long index = number % distinct;
+        return new Name(service(index / PER_SERVICE), "i-" + index % PER_SERVICE, number);
     }
 
     /** The name of a service, counted from 0. */

@@ -4,7 +4,6 @@ import io.serviceregistry.bench.cluster.RunDirectory;
 import io.serviceregistry.bench.report.Comparison;
 import io.serviceregistry.bench.report.Environment;
 import io.serviceregistry.bench.report.JsonFile;
-import io.serviceregistry.testkit.NodeJava;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,22 +21,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench compare}: the registry and etcd, side by side. */
+/** {@code registry-bench compare}: the registry beside etcd and Consul. */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Compares three registry nodes with three etcd processes on this machine, in turn, and shows ratios.",
+            "Compares three registry nodes with three etcd members and three Consul servers on this machine, in turn, and "
+                    + "shows ratios. The nodes are started by their launcher, with the shipped configuration.",
             "",
-            "Needs etcd: Debian's package etcd-server. Takes less than an hour; nothing else should run meanwhile.",
-            "Without --quick some rows say that they are beside something else: a bare gRPC echo, warm nodes, ZooKeeper."
+            "Needs etcd (Debian: etcd-server), and Consul (conda-forge: consul) for the measure consul. Takes less than an "
+                    + "hour; nothing else should run meanwhile.",
+            "Without --quick, further rows compare with a bare gRPC echo server, a new leader and ZooKeeper."
         })
 public final class CompareCommand implements Callable<Integer> {
+    private static final Path PACKAGED_LAUNCHER = Path.of("/opt/service-registry/bin/registry-node");
+
     @Option(names = "--measure", split = ",", description = "Some of: ${COMPLETION-CANDIDATES} (all).")
     private List<Measure> measures = List.of(Measure.values());
 
-    @Option(names = "--quick", description = "About five minutes: fewer and shorter rounds. For a look.")
+    @Option(names = "--quick", description = "About 13 minutes: fewer and shorter rounds.")
     private boolean quick;
 
     @Option(names = "--rounds", description = "Pairs of runs for each figure (5; quick: 3).")
@@ -45,11 +49,17 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description = "Load before the first round of a figure (30; quick: 4).")
+            description = "Load before the first round of a figure (30; quick: 5).")
     private @Nullable Double warmUp;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Measured in each run (4; quick: 2).")
     private @Nullable Double seconds;
+
+    @Option(
+            names = "--mixed-load",
+            paramLabel = "SECONDS",
+            description = "Registrations are measured after half of this mixed load, and after all of it (60).")
+    private @Nullable Double mixedLoad;
 
     @Option(names = "--kills", description = "Leaders killed of each system (20; quick: 5).")
     private @Nullable Integer kills;
@@ -57,17 +67,23 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--instances", description = "Registered for memory and restarts (100000).")
     private @Nullable Integer instances;
 
-    @Option(names = "--restarts", description = "Followers restarted of each system, and cold starts (5; quick: 1).")
+    @Option(names = "--restarts", description = "Followers restarted of each system (5; quick: 3).")
     private @Nullable Integer restarts;
 
     @Option(names = "--seed", defaultValue = "1", description = "Of what is drawn by lot (${DEFAULT-VALUE}).")
     private long seed;
 
+    @Option(names = "--heap", description = "Maximum heap of each registry node (the launcher's default).")
+    private @Nullable String heap;
+
     @Option(
-            names = "--heap",
-            defaultValue = "1g",
-            description = "Of each registry node (${DEFAULT-VALUE}). etcd has no such limit.")
-    private String heap = "";
+            names = "--launcher",
+            description =
+                    "Starts a registry node (registry-node/bin/registry-node of the checkout, or else the installed package's).")
+    private @Nullable Path launcher;
+
+    @Option(names = "--consul", description = "The program (consul on the PATH).")
+    private Path consul = ConsulServers.onPath();
 
     @Option(names = "--etcd", description = "The program (${DEFAULT-VALUE}).")
     private Path etcd = EtcdContender.DEBIAN_PROGRAM;
@@ -88,47 +104,119 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (!Files.isExecutable(etcd)) {
+        Plan plan = plan();
+        Path checkout = RunDirectory.checkout();
+        Path nodeLauncher = launcher(checkout);
+        Testbed.Programs programs =
+                new Testbed.Programs(checkout, command(nodeLauncher), etcd.toAbsolutePath(), consul.toAbsolutePath());
+        boolean needsEtcd = measures.stream().anyMatch(measure -> measure != Measure.CONSUL);
+        if (needsEtcd && !Files.isExecutable(etcd)) {
             throw new ParameterException(
                     spec.commandLine(),
                     "There is no etcd at " + etcd + ": install Debian's package etcd-server, or name it with --etcd");
         }
-        Plan plan = plan();
-        Path checkout = RunDirectory.checkout();
+        List<Measure> selected = new ArrayList<>(measures);
+        List<String> warnings = new ArrayList<>();
+        if (!Files.isExecutable(consul) && selected.removeIf(Measure.CONSUL::equals)) {
+            String message = "Consul is not installed at " + consul
+                    + ": install conda-forge's package consul, and put it on the PATH or name it with --consul";
+            if (spec.commandLine().getParseResult().hasMatchedOption("--measure")) {
+                throw new ParameterException(spec.commandLine(), message);
+            }
+            warnings.add("SKIPPED: " + message);
+        }
+        if (!RegistryContender.prepareClassArchive(nodeLauncher)) {
+            warnings.add("WARNING: " + nodeLauncher + " has no class archive, so the nodes start slowly");
+        }
         RunDirectory run = RunDirectory.create(directory == null ? RunDirectory.inTarget(checkout) : directory);
-        NodeJava java = NodeJava.ofCheckout(checkout);
-        java = java.withFlags(List.of("-Xms" + heap, "-Xmx" + heap, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"));
-        Environment environment = Environment.ofMachine(checkout, run.path());
+        Map<String, Object> results = describe(programs, plan, run.path(), selected.contains(Measure.CONSUL));
+        warnings.forEach(this::say);
+
+        Map<String, Function<Testbed, List<Comparison>>> steps = new LinkedHashMap<>();
+        if (needsEtcd && plan.firstWarmUpSeconds() > 0) {
+            steps.put("generator-warm-up", Loads::warmUpGenerator);
+        }
+        selected.forEach(measure -> steps.put(measure.name().toLowerCase(Locale.ROOT), measure::run));
+        Path file = json == null ? run.path().resolve("compare.json") : json;
+        List<Comparison> comparisons = new ArrayList<>();
+        int exitCode = 0;
+        for (var step : steps.entrySet()) {
+            say(step.getKey());
+            long startNanos = System.nanoTime();
+            Path data = run.path().resolve(step.getKey());
+            try (Testbed testbed = new Testbed(data, programs, plan, this::say)) {
+                comparisons.addAll(step.getValue().apply(testbed));
+            } catch (RuntimeException e) {
+                // The other measures have clusters of their own, so their results are still valid.
+                e.printStackTrace(spec.commandLine().getErr());
+                warnings.add("FAILED: %s: %s; logs are in %s".formatted(step.getKey(), e.getMessage(), data));
+                exitCode = 1;
+                continue;
+            }
+            if (!keep) {
+                run.delete(data);
+            }
+            say("%s took %.0f s%n".formatted(step.getKey(), (System.nanoTime() - startNanos) / 1e9));
+            results.put(
+                    "comparisons",
+                    comparisons.stream()
+                            .map(comparison -> Map.of("figures", comparison, "ratio", comparison.advantage()))
+                            .toList());
+            JsonFile.write(file, results);
+        }
+        say("The peer is etcd unless a row names another. A ratio above 1 favours the registry.");
+        say(Comparison.table(comparisons, "peer").toString());
+        warnings.forEach(this::say);
+        if (!comparisons.isEmpty()) {
+            say("Written to " + file);
+        }
+        return exitCode;
+    }
+
+    private Path launcher(Path checkout) {
+        Path program = launcher;
+        if (program == null) {
+            boolean built = Files.isDirectory(checkout.resolve("registry-node/target/dist/lib"));
+            program = built ? checkout.resolve("registry-node/bin/registry-node") : PACKAGED_LAUNCHER;
+        }
+        if (!Files.isExecutable(program)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "There is no launcher at " + program + ": build the checkout, or name one with --launcher");
+        }
+        return program.toAbsolutePath();
+    }
+
+    private List<String> command(Path program) {
+        return heap == null
+                ? List.of(program.toString())
+                : List.of("env", "JDK_JAVA_OPTIONS=" + userOptions() + " -Xmx" + heap, program.toString());
+    }
+
+    private static String userOptions() {
+        return System.getenv().getOrDefault("JDK_JAVA_OPTIONS", "");
+    }
+
+    /** Prints the conditions of the run, and returns them for the JSON file. */
+    private Map<String, Object> describe(Testbed.Programs programs, Plan plan, Path data, boolean withConsul) {
+        Environment environment = Environment.ofMachine(programs.checkout(), data);
         String etcdVersion = Environment.firstLine(List.of(etcd.toString(), "--version"));
+        String consulVersion = withConsul ? Environment.firstLine(List.of(consul.toString(), "version")) : "";
+        String command = String.join(" ", programs.launcher());
         say(environment.text().strip());
-        say(etcdVersion + ", heap of a registry node " + heap);
+        say((etcdVersion + "  " + consulVersion).strip());
+        say("Nodes: " + command + (userOptions().isEmpty() ? "" : ", with JDK_JAVA_OPTIONS=" + userOptions()));
         say(plan.toString());
         if (environment.fileSystem().equals("tmpfs")) {
-            say("WARNING: " + run.path() + " is in memory, where an fsync costs nothing: name a --directory on a disk");
+            say("WARNING: " + data + " is in memory, where an fsync costs nothing: name a --directory on a disk");
         }
-        List<Comparison> comparisons = new ArrayList<>();
-        for (Measure measure : measures) {
-            say(measure.name().toLowerCase(Locale.ROOT));
-            Path place = run.path().resolve(measure.name().toLowerCase(Locale.ROOT));
-            RegistryContender registry = new RegistryContender(place.resolve("registry"), java);
-            Contender peer = new EtcdContender(place.resolve("etcd"), etcd);
-            List<Comparison> measured;
-            try (Pair pair = new Pair(registry, peer, this::say)) {
-                pair.start();
-                measured = measure.run(pair, plan);
-            }
-            comparisons.addAll(measured);
-            say(Comparison.table(measured, peer.name()).toString());
-            if (!keep) {
-                run.delete(place);
-            }
-        }
-        Path file = json == null ? run.path().resolve("compare.json") : json;
-        JsonFile.write(file, results(environment, etcdVersion, plan, comparisons));
-        say("All, with ratios above 1 where the registry is better:");
-        say(Comparison.table(comparisons, "etcd").toString());
-        say("Written to " + file);
-        return 0;
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("environment", environment);
+        results.put("etcd", etcdVersion);
+        results.put("consul", consulVersion);
+        results.put("launcher", command);
+        results.put("plan", plan);
+        return results;
     }
 
     private Plan plan() {
@@ -142,21 +230,8 @@ public final class CompareCommand implements Callable<Integer> {
                 instances == null ? base.instances() : instances,
                 restarts == null ? base.restarts() : restarts,
                 seed,
-                base.further());
-    }
-
-    private static Map<String, Object> results(
-            Environment environment, String etcdVersion, Plan plan, List<Comparison> comparisons) {
-        Map<String, Object> results = new LinkedHashMap<>();
-        results.put("environment", environment);
-        results.put("etcd", etcdVersion);
-        results.put("plan", plan);
-        results.put(
-                "comparisons",
-                comparisons.stream()
-                        .map(comparison -> Map.of("figures", comparison, "ratio", comparison.advantage()))
-                        .toList());
-        return results;
+                base.further(),
+                mixedLoad == null ? base.mixedLoadSeconds() : mixedLoad);
     }
 
     private void say(String line) {

@@ -2,43 +2,77 @@ package io.serviceregistry.bench.peer;
 
 import io.grpc.Channel;
 import io.serviceregistry.testkit.ServerProcess;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
 
-/** One of the systems compared: three processes with their defaults, and how to ask them. One thread uses it. */
-interface Contender extends Servers {
+/** A cluster of three processes with a gRPC API, whose nodes can be killed and restarted. */
+abstract class Contender implements Servers {
+    private final Path directory;
+    private final Map<String, ServerProcess> processes = new ConcurrentSkipListMap<>();
 
-    /** Its nodes. */
-    List<String> ids();
-
-    /** The nodes' addresses for clients, in the order of {@link #ids}. */
-    List<String> addresses();
-
-    /** Starts a node that does not run; its data is what it left. */
-    void start(String id);
-
-    /** The process of a node. */
-    ServerProcess process(String id);
-
-    @Override
-    default List<ServerProcess> processes() {
-        return ids().stream().map(this::process).toList();
+    /** Creates a cluster that keeps its data and logs in an existing directory. */
+    Contender(Path directory) {
+        this.directory = directory;
     }
 
-    /** Makes a linearizable read; throws what gRPC throws. */
-    void read(Channel channel, Duration deadline);
+    /** Returns the ids of the nodes. */
+    abstract List<String> ids();
 
-    /** Whether the node behind the channel says that it leads; throws what gRPC throws. */
-    boolean leads(Channel channel, Duration deadline);
+    /** Returns the client addresses of the nodes, in the order of {@link #ids}. */
+    abstract List<String> addresses();
+
+    /** Returns the command that runs a node. */
+    abstract List<String> command(String id);
+
+    /** Makes a linearizable read; throws what gRPC throws. */
+    abstract void read(Channel channel, Duration deadline);
+
+    /** Returns true if the node behind the channel reports that it is the leader; throws what gRPC throws. */
+    abstract boolean leads(Channel channel, Duration deadline);
 
     /**
      * Writes an instance, as the only writer; repeating it with the same number is harmless. Throws what gRPC throws.
      *
      * @param number counted up from 1
      */
-    void write(Channel channel, long number, Duration deadline);
+    abstract void write(Channel channel, long number, Duration deadline);
 
-    /** The bytes of a node's heap in use after a collection, where that can be told. */
-    Optional<Long> heapBytes(String id);
+    /** Starts a node that is not running, with its existing data, and returns immediately. */
+    final void start(String id) {
+        processes.put(id, ServerProcess.start(id, command(id), directory, log(id)));
+    }
+
+    /** Starts all nodes, and returns the seconds until each had answered a linearizable read. */
+    final double startAll() {
+        return startAndAwait(ids());
+    }
+
+    /** Starts some nodes, and returns the seconds until each had answered a linearizable read. */
+    final double startAndAwait(List<String> ids) {
+        long startNanos = System.nanoTime();
+        ids.forEach(this::start);
+        ids.forEach(new Probe(this)::awaitReady);
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    final ServerProcess process(String id) {
+        return Objects.requireNonNull(processes.get(id), id);
+    }
+
+    @Override
+    public final List<ServerProcess> processes() {
+        return List.copyOf(processes.values());
+    }
+
+    final Path directory() {
+        return directory;
+    }
+
+    final Path log(String id) {
+        return directory.resolve(id + ".log");
+    }
 }

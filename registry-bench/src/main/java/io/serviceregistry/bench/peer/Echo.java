@@ -25,16 +25,16 @@ import java.util.concurrent.TimeUnit;
 /** The limit of lookups on this machine: three bare gRPC servers that answer each {@code Discover} with the bytes of one real answer. */
 record Echo(List<ServerProcess> processes, List<String> addresses) implements Servers {
     /** Returns once all answer as the registry does for this service. */
-    static Echo of(RegistryContender registry, String service) {
+    static Echo of(Testbed testbed, RegistryContender registry, String service) {
         DiscoverRequest request =
                 DiscoverRequest.newBuilder().setService(service).build();
         String answer =
                 Base64.getEncoder().encodeToString(ask(registry.addresses().get(0), request));
-        Path directory = registry.beside("echo");
+        Path directory = testbed.newDirectory("echo");
         List<ServerProcess> processes = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
         for (int port : FreePorts.find(3)) {
-            List<String> command = registry.java()
+            List<String> command = testbed.java()
                     .running(
                             System.getProperty("java.class.path", ""),
                             Echo.class.getName(),

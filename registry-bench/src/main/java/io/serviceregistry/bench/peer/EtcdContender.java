@@ -10,23 +10,15 @@ import io.serviceregistry.bench.etcd.StatusResponse;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.Target;
 import io.serviceregistry.testkit.FreePorts;
-import io.serviceregistry.testkit.ServerProcess;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** The etcd of this machine: members with their defaults, each a process on 127.0.0.1, with everything below one directory. */
-final class EtcdContender implements Contender {
+final class EtcdContender extends Contender {
     /** Where Debian's package {@code etcd-server} puts it. */
     static final Path DEBIAN_PROGRAM = Path.of("/usr/bin/etcd");
 
@@ -37,14 +29,12 @@ final class EtcdContender implements Contender {
         }
     }
 
-    private final Path directory;
     private final Path program;
     private final List<Member> members = new ArrayList<>();
-    private final Map<String, ServerProcess> processes = new TreeMap<>();
     private long writersLease;
 
     EtcdContender(Path directory, Path program) {
-        this.directory = directory;
+        super(directory);
         this.program = program;
         List<Integer> ports = FreePorts.find(6);
         for (int i = 0; i < 3; i++) {
@@ -58,27 +48,27 @@ final class EtcdContender implements Contender {
     }
 
     @Override
-    public List<String> ids() {
+    List<String> ids() {
         return members.stream().map(Member::id).toList();
     }
 
     @Override
-    public List<String> addresses() {
+    List<String> addresses() {
         return members.stream()
                 .map(member -> "127.0.0.1:" + member.clientPort())
                 .toList();
     }
 
     @Override
-    public void start(String id) {
+    List<String> command(String id) {
         Member member = members.get(ids().indexOf(id));
         String clientUrl = "http://127.0.0.1:" + member.clientPort();
         String cluster =
                 members.stream().map(each -> each.id() + '=' + each.peerUrl()).collect(Collectors.joining(","));
-        List<String> command = List.of(
+        return List.of(
                 program.toString(),
                 "--name=" + id,
-                "--data-dir=" + directory.resolve(id),
+                "--data-dir=" + directory().resolve(id),
                 "--listen-client-urls=" + clientUrl,
                 "--advertise-client-urls=" + clientUrl,
                 "--listen-peer-urls=" + member.peerUrl(),
@@ -87,17 +77,6 @@ final class EtcdContender implements Contender {
                 "--initial-cluster-token=bench",
                 "--logger=zap",
                 "--log-level=warn");
-        try {
-            Files.createDirectories(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        processes.put(id, ServerProcess.start(id, command, directory, directory.resolve(id + ".log")));
-    }
-
-    @Override
-    public ServerProcess process(String id) {
-        return Objects.requireNonNull(processes.get(id), id);
     }
 
     @Override
@@ -106,14 +85,14 @@ final class EtcdContender implements Contender {
     }
 
     @Override
-    public void read(Channel channel, Duration deadline) {
+    void read(Channel channel, Duration deadline) {
         var unused = KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
                 .range(EtcdTarget.instancesOf("none").build());
     }
 
     @Override
-    public boolean leads(Channel channel, Duration deadline) {
+    boolean leads(Channel channel, Duration deadline) {
         StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
                 .status(StatusRequest.getDefaultInstance());
@@ -122,7 +101,7 @@ final class EtcdContender implements Contender {
 
     /** One request each: the lease is granted with the first, which is in the peer's favour. */
     @Override
-    public void write(Channel channel, long number, Duration deadline) {
+    void write(Channel channel, long number, Duration deadline) {
         if (writersLease == 0) {
             writersLease = LeaseGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
@@ -135,15 +114,5 @@ final class EtcdContender implements Contender {
         var unused = KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
                 .put(EtcdTarget.put(name, writersLease));
-    }
-
-    @Override
-    public Optional<Long> heapBytes(String id) {
-        return Optional.empty();
-    }
-
-    @Override
-    public void close() {
-        processes.values().forEach(ServerProcess::close);
     }
 }

@@ -1,108 +1,92 @@
 package io.serviceregistry.bench.peer;
 
+import io.serviceregistry.bench.cluster.Jcmd;
 import io.serviceregistry.bench.load.InstanceNames;
-import io.serviceregistry.bench.load.Population;
-import io.serviceregistry.bench.load.Target;
 import io.serviceregistry.bench.report.Comparison;
 import io.serviceregistry.bench.report.Comparison.Better;
+import io.serviceregistry.testkit.ServerProcess;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
-/**
- * {@link Measure#FOOTPRINT}: what the largest node takes of memory, and how long a killed follower takes from its start until
- * a linearizable read through it is answered.
- */
+/** Measures the memory of nodes, and the time from the start of a killed follower until it answers a linearizable read. */
 final class Footprint {
     private static final double MEBI = 1 << 20;
 
-    private final Pair pair;
-    private final Plan plan;
+    private Footprint() {}
 
-    Footprint(Pair pair, Plan plan) {
-        this.pair = pair;
-        this.plan = plan;
+    /** {@link Measure#FOOTPRINT}. */
+    static List<Comparison> run(Testbed testbed) {
+        Pair pair = testbed.startPair();
+        int instances = testbed.plan().instances();
+        List<List<Double>> resident = new ArrayList<>();
+        for (Contender contender : pair.both()) {
+            testbed.say("  registering %,d instances with %s".formatted(instances, contender.name()));
+            try (Driver driver = new Driver(testbed, contender, new InstanceNames("footprint"))) {
+                driver.populate(instances);
+            }
+            // Read now, so that the first system has no more time to return memory than the second.
+            contender.awaitQuiet();
+            resident.add(sizes(Stream.of(contender), ServerProcess::residentBytes));
+        }
+        Path javaHome = testbed.java().javaHome();
+        List<Double> heap =
+                sizes(Stream.of(pair.registry()), process -> new Jcmd(javaHome, process.pid()).heapBytesInUse());
+        String at = at(instances);
+        return List.of(
+                new Comparison("resident memory" + at, "MiB", Better.LESS, resident.get(0), resident.get(1)),
+                new Comparison(
+                        "heap after a collection" + at + " (etcd: resident)",
+                        "MiB",
+                        Better.LESS,
+                        heap,
+                        resident.get(1)),
+                restarts(pair, testbed.plan(), instances));
     }
 
-    List<Comparison> run() {
-        List<Comparison> comparisons = new ArrayList<>();
-        for (Contender contender : pair.both()) {
-            pair.say().accept("  registering %,d instances with %s".formatted(plan.instances(), contender.name()));
-            try (Target target = contender.target(plan.seed())) {
-                Population.register(target, new InstanceNames("footprint"), plan.instances());
-            }
-        }
-        String at = " at %,d instances".formatted(plan.instances());
-        // The peer has no heap that could be told from the rest: what it keeps resident stands for it.
-        comparisons.add(new Comparison(
-                "heap after a collection" + at + " (etcd: resident)",
+    /** Compares the current resident memory of the nodes. */
+    static Comparison residentMemory(String condition, List<Pair> pairs) {
+        return new Comparison(
+                "resident memory" + condition,
                 "MiB",
                 Better.LESS,
-                List.of(heap(pair.registry())),
-                List.of(resident(pair.peer()))));
-        comparisons.add(new Comparison(
-                "resident memory" + at,
-                "MiB",
-                Better.LESS,
-                List.of(resident(pair.registry())),
-                List.of(resident(pair.peer()))));
+                sizes(pairs.stream().map(Pair::registry), ServerProcess::residentBytes),
+                sizes(pairs.stream().map(Pair::peer), ServerProcess::residentBytes));
+    }
+
+    /** Returns a size of each node in MiB, ascending, so that a comparison pairs the nodes by rank. */
+    private static List<Double> sizes(Stream<Contender> clusters, ToLongFunction<ServerProcess> bytes) {
+        return clusters.flatMap(cluster -> cluster.processes().stream())
+                .map(process -> bytes.applyAsLong(process) / MEBI)
+                .sorted()
+                .toList();
+    }
+
+    /** Kills and restarts a follower of each system in turn. */
+    static Comparison restarts(Pair pair, Plan plan, int instances) {
         List<Double> registry = new ArrayList<>();
         List<Double> peer = new ArrayList<>();
         for (int restart = 0; restart < plan.restarts(); restart++) {
-            registry.add(restartSeconds(pair.registry()));
-            peer.add(restartSeconds(pair.peer()));
+            registry.add(restartSeconds(pair, pair.registry(), restart));
+            peer.add(restartSeconds(pair, pair.peer(), restart));
         }
-        comparisons.add(new Comparison("restart" + at, "s", Better.LESS, registry, peer));
-        return comparisons;
+        return new Comparison("restart" + at(instances), "s", Better.LESS, registry, peer);
     }
 
-    /** What a node takes of a processor while nobody calls. */
-    Comparison idle() {
-        List<Double> registry = new ArrayList<>();
-        List<Double> peer = new ArrayList<>();
-        for (int round = 0; round < plan.rounds(); round++) {
-            long ours = pair.registry().cpuMicros();
-            long theirs = pair.peer().cpuMicros();
-            long began = System.nanoTime();
-            LockSupport.parkNanos(Math.round(plan.measureSeconds() * 1e9));
-            double microsOfAPercent =
-                    (System.nanoTime() - began) / 1e5 * pair.registry().ids().size();
-            registry.add((pair.registry().cpuMicros() - ours) / microsOfAPercent);
-            peer.add((pair.peer().cpuMicros() - theirs) / microsOfAPercent);
-        }
-        return new Comparison("idle, CPU of a node", "%", Better.LESS, registry, peer);
-    }
-
-    private double restartSeconds(Contender contender) {
-        Probe probe = new Probe(contender);
-        String leader = probe.leader();
-        String follower = contender.ids().stream()
-                .filter(id -> !id.equals(leader))
-                .findFirst()
-                .orElseThrow();
+    private static double restartSeconds(Pair pair, Contender contender, int number) {
+        List<String> followers = new ArrayList<>(contender.ids());
+        followers.remove(new Probe(contender).leader());
+        String follower = followers.get(number % followers.size());
         contender.process(follower).kill();
-        long began = System.nanoTime();
-        contender.start(follower);
-        probe.awaitReady(follower);
-        double seconds = (System.nanoTime() - began) / 1e9;
+        double seconds = contender.startAndAwait(List.of(follower));
         pair.say().accept("  %s: restart of %s in %.2f s".formatted(contender.name(), follower, seconds));
+        contender.awaitQuiet();
         return seconds;
     }
 
-    private static double heap(Contender contender) {
-        return contender.ids().stream()
-                .map(contender::heapBytes)
-                .flatMap(Optional::stream)
-                .mapToDouble(bytes -> bytes / MEBI)
-                .max()
-                .orElseThrow();
-    }
-
-    private static double resident(Contender contender) {
-        return contender.ids().stream()
-                .mapToDouble(id -> contender.process(id).residentBytes() / MEBI)
-                .max()
-                .orElseThrow();
+    private static String at(int instances) {
+        return " at %,d instances".formatted(instances);
     }
 }

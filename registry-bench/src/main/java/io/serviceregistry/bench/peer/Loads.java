@@ -1,156 +1,154 @@
 package io.serviceregistry.bench.peer;
 
+import static io.serviceregistry.bench.peer.Driver.MANY_CALLERS;
+
 import io.serviceregistry.bench.load.InstanceNames;
-import io.serviceregistry.bench.load.Population;
-import io.serviceregistry.bench.load.Target;
 import io.serviceregistry.bench.load.Target.Freshness;
-import io.serviceregistry.bench.load.Workload;
 import io.serviceregistry.bench.report.Comparison;
+import io.serviceregistry.bench.report.Comparison.Better;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
-/** The measures that put the same load on both systems in turn. */
+/** The measures that put the same load on warm clusters of the registry and etcd in turn. */
 final class Loads {
-    private static final List<Integer> CALLERS = List.of(1, 64, 256);
-    private static final List<Integer> MANY_FIRST = List.of(256, 64, 1); // many warm the nodes soonest
-    private static final int MANY_CALLERS = 256;
-    private static final int SERVICES = 100;
-    private static final int STREAMS = 256;
-    private static final int UNDER_WAY = 16;
-    private static final int LEASES = 100;
+    private static final int MESSAGES_PER_STREAM = 16;
+    private static final int LEASES_PER_BATCH = 100;
 
     private Loads() {}
 
-    /** What is done with a target of each system. */
-    private interface Load {
-        List<Comparison> on(Target registry, Target peer);
-    }
-
-    private static List<Comparison> with(Pair pair, Plan plan, Load load) {
-        try (Target registry = pair.registry().target(plan.seed());
-                Target peer = pair.peer().target(plan.seed())) {
-            return load.on(registry, peer);
+    /**
+     * Runs the generator's code on clusters that are then discarded. Otherwise the generator would be compiled during the first
+     * measure, and slow down the system that comes first. Returns no rows.
+     */
+    static List<Comparison> warmUpGenerator(Testbed testbed) {
+        double seconds = testbed.plan().firstWarmUpSeconds();
+        for (Contender contender : testbed.startPair().both()) {
+            try (Driver driver = new Driver(testbed, contender)) {
+                driver.mixed().warmUp(seconds);
+                driver.registrations(ofRegistrations(MANY_CALLERS), MANY_CALLERS)
+                        .warmUp(seconds);
+            }
         }
+        return List.of();
     }
 
-    /** {@link Measure#REGISTRATIONS}: every registration is of an instance that is not there yet, in services of ten. */
-    static List<Comparison> registrations(Pair pair, Plan plan) {
-        InstanceNames ours = new InstanceNames("registrations");
-        InstanceNames theirs = new InstanceNames("registrations");
-        return with(pair, plan, (registry, peer) -> {
-            List<Comparison> comparisons = new ArrayList<>();
-            for (int callers : plan.further() ? MANY_FIRST : CALLERS) {
-                Workload.Size size = size(plan, callers, 1, Freshness.LINEARIZABLE);
-                comparisons.addAll(pair.compare(
-                        plan,
-                        ofRegistrations(callers),
-                        Workload.REGISTER.callers(registry, size, ours, new long[0]),
-                        Workload.REGISTER.callers(peer, size, theirs, new long[0])));
+    /** {@link Measure#REGISTRATIONS}. */
+    static List<Comparison> registrations(Testbed testbed) {
+        Plan plan = testbed.plan();
+        Pair pair = testbed.startPair();
+        List<Comparison> rows = new ArrayList<>();
+        try (Driver ours = new Driver(testbed, pair.registry());
+                Driver theirs = new Driver(testbed, pair.peer())) {
+            List<Series> mixed = List.of(ours.mixed(), theirs.mixed());
+            double half = plan.mixedLoadSeconds() / 2;
+            String warm = ofRegistrations(MANY_CALLERS);
+            for (String name : List.of(warm + ", after %.0f s of mixed load".formatted(half), warm)) {
+                mixed.forEach(series -> series.warmUp(half));
+                rows.addAll(compare(plan, 0, ours, theirs, driver -> driver.registrations(name, MANY_CALLERS)));
             }
+            List.of(ours, theirs).forEach(driver -> driver.populate(Driver.INSTANCES - MANY_CALLERS));
+            rows.add(Footprint.residentMemory(" after the load", List.of(pair)));
+            rows.addAll(compare(plan, 0, ours, theirs, driver -> driver.registrations(ofRegistrations(64), 64)));
+            // A single caller takes paths that batches have not warmed up.
+            rows.addAll(compare(
+                    plan,
+                    plan.firstWarmUpSeconds(),
+                    ours,
+                    theirs,
+                    driver -> driver.sequentialRegistrations(ofRegistrations(1))));
             if (plan.further()) {
-                comparisons.add(new ColdStarts(pair, plan).of(1));
-                comparisons.add(new ColdStarts(pair, plan).of(MANY_CALLERS));
-                comparisons.addAll(
-                        besideZooKeeper(pair, plan, ofRegistrations(MANY_CALLERS), Workload.REGISTER, registry, ours));
-                comparisons.add(new Outages(pair, plan).firstAnswers());
+                rows.addAll(besideZooKeeper(
+                        testbed, ours, driver -> driver.registrations(warm + " (beside ZooKeeper)", MANY_CALLERS)));
+                rows.add(new Outages(pair, plan).firstAnswers());
             }
-            return comparisons;
-        });
+        }
+        rows.add(Footprint.restarts(pair, plan, Driver.INSTANCES));
+        return rows;
     }
 
     /**
-     * {@link Measure#RENEWALS}: 256 streams. With one lease for each message, 16 messages are under way on each stream, as many
-     * holders' would be; with 100 leases, one.
-     *
-     * <p>What is compared is not of one kind: the registry commits every renewal through a majority, and answers once a tick;
-     * the peer's leader renews in its memory.
+     * {@link Measure#RENEWALS}: 256 streams. With one lease in each message, 16 messages are in flight on each stream; with 100 leases,
+     * one. The registry commits renewals through a majority once a tick, whereas etcd's leader renews in its memory.
      */
-    static List<Comparison> renewals(Pair pair, Plan plan) {
-        return with(pair, plan, (registry, peer) -> {
-            pair.say().accept("  registering the holders of the leases");
-            long[] leases = Population.register(registry, new InstanceNames("renewals"), STREAMS * LEASES);
-            long[] peersLeases = Population.register(peer, new InstanceNames("renewals"), STREAMS * UNDER_WAY);
-            Workload.Size one = size(plan, STREAMS * UNDER_WAY, 1, Freshness.LINEARIZABLE);
-            Workload.Size hundred = size(plan, STREAMS, LEASES, Freshness.LINEARIZABLE);
-            InstanceNames unused = new InstanceNames("unused");
-            return pair.compare(
-                    plan,
-                    List.of(
-                            new Pair.Load(
-                                    "renewals, 1 a message", Workload.RENEW.callers(registry, one, unused, leases)),
-                            new Pair.Load(
-                                    "renewals, 100 a message",
-                                    Workload.RENEW.callers(registry, hundred, unused, leases))),
-                    Workload.RENEW.callers(peer, one, unused, peersLeases));
-        });
-    }
-
-    /** {@link Measure#DISCOVERY}: a hundred services of ten instances, asked for at random on all nodes. */
-    static List<Comparison> discovery(Pair pair, Plan plan) {
-        InstanceNames names = new InstanceNames("discovery");
-        return with(pair, plan, (registry, peer) -> {
-            for (Target target : List.of(registry, peer)) {
-                Population.register(target, new InstanceNames("discovery"), SERVICES * InstanceNames.PER_SERVICE);
-            }
-            List<Comparison> comparisons = new ArrayList<>();
-            for (Freshness freshness : List.of(Freshness.LINEARIZABLE, Freshness.LOCAL)) {
-                Workload.Size size = size(plan, MANY_CALLERS, 1, freshness);
-                comparisons.addAll(pair.compare(
-                        plan,
-                        freshness == Freshness.LOCAL ? "local discover" : "linearizable discover",
-                        Workload.DISCOVER.callers(registry, size, names, new long[0]),
-                        Workload.DISCOVER.callers(peer, size, names, new long[0])));
-            }
-            if (plan.further()) {
-                comparisons.addAll(besideEcho(pair, plan, registry, names));
-                comparisons.addAll(
-                        besideZooKeeper(pair, plan, "linearizable discover", Workload.DISCOVER, registry, names));
-                comparisons.add(new Footprint(pair, plan).idle());
-            }
-            return comparisons;
-        });
-    }
-
-    private static List<Comparison> besideEcho(Pair pair, Plan plan, Target registry, InstanceNames names) {
-        Workload.Size size = size(plan, MANY_CALLERS, 1, Freshness.LOCAL);
-        try (Echo echo = Echo.of(pair.registry(), names.service(0));
-                Target target = echo.target(plan.seed())) {
-            return pair.compareWarm(
-                    plan,
-                    "local discover (beside an echo)",
-                    Workload.DISCOVER.callers(registry, size, names, new long[0]),
-                    echo,
-                    Workload.DISCOVER.callers(target, size, names, new long[0]));
+    static List<Comparison> renewals(Testbed testbed) {
+        Pair pair = testbed.startPair();
+        try (Driver ours = new Driver(testbed, pair.registry());
+                Driver theirs = new Driver(testbed, pair.peer())) {
+            int messages = MANY_CALLERS * MESSAGES_PER_STREAM;
+            String name = "renewals, 1 a message";
+            long[] leases = ours.leases(MANY_CALLERS * LEASES_PER_BATCH);
+            Series single = ours.renewals(name, leases, messages, 1);
+            Series batched = ours.renewals("renewals, 100 a message", leases, MANY_CALLERS, LEASES_PER_BATCH);
+            Series peer = theirs.renewals(name, theirs.leases(messages), messages, 1);
+            Series.warmUpAndMeasure(testbed.plan(), List.of(single, peer, batched));
+            List<Comparison> rows = new ArrayList<>(single.beside(peer));
+            rows.addAll(batched.beside(peer));
+            return rows;
         }
     }
 
-    private static List<Comparison> besideZooKeeper(
-            Pair pair, Plan plan, String what, Workload load, Target registry, InstanceNames ours) {
+    /** {@link Measure#DISCOVERY}. */
+    static List<Comparison> discovery(Testbed testbed) {
+        Plan plan = testbed.plan();
+        Pair pair = testbed.startPair();
+        try (Driver ours = new Driver(testbed, pair.registry());
+                Driver theirs = new Driver(testbed, pair.peer())) {
+            List.of(ours, theirs).forEach(Driver::populateForLookups);
+            Series linearizable = ours.lookups("linearizable discover", Freshness.LINEARIZABLE);
+            Series peerLinearizable = theirs.lookups("linearizable discover", Freshness.LINEARIZABLE);
+            Series local = ours.lookups("local discover", Freshness.LOCAL);
+            Series peerLocal = theirs.lookups("local discover", Freshness.LOCAL);
+            Series.warmUpAndMeasure(plan, List.of(linearizable, peerLinearizable, local, peerLocal));
+            List<Comparison> rows = new ArrayList<>(linearizable.beside(peerLinearizable));
+            rows.addAll(local.beside(peerLocal));
+            rows.add(new Comparison(
+                    "CPU of a linearizable / a local discover",
+                    "x",
+                    Better.LESS,
+                    linearizable.cpuDividedBy(local),
+                    peerLinearizable.cpuDividedBy(peerLocal)));
+            if (plan.further()) {
+                try (Echo echo = Echo.of(testbed, pair.registry(), ours.anyService());
+                        Driver echoed = new Driver(testbed, echo)) {
+                    rows.addAll(compare(
+                            plan,
+                            plan.firstWarmUpSeconds(),
+                            ours,
+                            echoed,
+                            driver -> driver.lookups("local discover (beside an echo)", Freshness.LOCAL)));
+                }
+                rows.addAll(besideZooKeeper(
+                        testbed,
+                        ours,
+                        driver -> driver.lookups("linearizable discover (beside ZooKeeper)", Freshness.LINEARIZABLE)));
+            }
+            return rows;
+        }
+    }
+
+    private static List<Comparison> besideZooKeeper(Testbed testbed, Driver ours, Function<Driver, Series> load) {
         if (!Files.exists(ZooKeepers.PROGRAM)) {
-            pair.say()
-                    .accept("  ZooKeeper: SKIPPED, there is no " + ZooKeepers.PROGRAM + " (Debian: libzookeeper-java)");
+            testbed.say("  ZooKeeper: SKIPPED, there is no " + ZooKeepers.PROGRAM + " (Debian: libzookeeper-java)");
             return List.of();
         }
-        Workload.Size size = size(plan, MANY_CALLERS, 1, Freshness.LINEARIZABLE);
-        InstanceNames theirs = new InstanceNames("service");
-        try (ZooKeepers servers = ZooKeepers.beside(pair.registry());
-                Target target = servers.target(plan.seed())) {
-            Population.register(target, theirs, load.population(size));
-            return pair.compareWarm(
-                    plan,
-                    what + " (beside ZooKeeper)",
-                    load.callers(registry, size, ours, new long[0]),
-                    servers,
-                    load.callers(target, size, theirs, new long[0]));
+        try (ZooKeepers servers = ZooKeepers.start(testbed);
+                Driver theirs = new Driver(testbed, servers, new InstanceNames("service"))) {
+            theirs.populateForLookups();
+            return compare(testbed.plan(), testbed.plan().firstWarmUpSeconds(), ours, theirs, load);
         }
+    }
+
+    private static List<Comparison> compare(
+            Plan plan, double warmUpSeconds, Driver ours, Driver theirs, Function<Driver, Series> load) {
+        List<Series> both = List.of(load.apply(ours), load.apply(theirs));
+        both.forEach(series -> series.warmUp(warmUpSeconds));
+        Series.inTurn(plan, both);
+        return both.get(0).beside(both.get(1));
     }
 
     static String ofRegistrations(int callers) {
         return "registrations, " + callers + (callers == 1 ? " caller" : " callers");
-    }
-
-    private static Workload.Size size(Plan plan, int callers, int leasesPerMessage, Freshness freshness) {
-        return new Workload.Size(callers, STREAMS, leasesPerMessage, SERVICES, freshness, plan.seed());
     }
 }

@@ -11,7 +11,8 @@ package io.serviceregistry.bench.peer;
  * @param instances what is there when heap and restarts are measured
  * @param restarts of a node of each system
  * @param seed of what is drawn by lot
- * @param further whether warm nodes are also held against cold ones, a new leader, an echo and ZooKeeper, and left idle
+ * @param further whether the registry is also compared with a new leader, a gRPC echo server and ZooKeeper
+ * @param mixedLoadSeconds mixed load before the warm registrations, which are also measured after half of it
  */
 record Plan(
         int rounds,
@@ -22,14 +23,15 @@ record Plan(
         int instances,
         int restarts,
         long seed,
-        boolean further) {
+        boolean further,
+        double mixedLoadSeconds) {
     /** Less than an hour for all measures. */
     static Plan full(long seed) {
-        return new Plan(5, 30, 1, 4, 20, 100_000, 5, seed, true);
+        return new Plan(5, 30, 1, 4, 20, 100_000, 5, seed, true, 60);
     }
 
-    /** About five minutes; for a look, not for the record. */
+    /** About 13 minutes on two cores. */
     static Plan quick(long seed) {
-        return new Plan(3, 4, 0.5, 2, 5, 100_000, 1, seed, false);
+        return new Plan(3, 5, 0.5, 2, 5, 100_000, 3, seed, false, 60);
     }
 }

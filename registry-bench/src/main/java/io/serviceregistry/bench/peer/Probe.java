@@ -4,6 +4,9 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.serviceregistry.bench.load.Channels;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -31,11 +34,29 @@ final class Probe {
     /** Blocks until a linearizable read through the node is answered. */
     void awaitReady(String id) {
         String address = contender.addresses().get(contender.ids().indexOf(id));
+        awaitListening(id, address);
         ManagedChannel channel = channel(address);
         try {
             await(id + " of " + contender.name() + " answers", channel, asked -> contender.read(asked, DEADLINE));
         } finally {
             close(channel);
+        }
+    }
+
+    /** Polls with a plain socket, because failing gRPC calls would take CPU from the nodes whose start is timed. */
+    private void awaitListening(String id, String address) {
+        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            try {
+                new Socket(InetAddress.getLoopbackAddress(), port).close();
+                return;
+            } catch (IOException e) {
+                if (!contender.process(id).isAlive() || System.nanoTime() - deadline > 0) {
+                    throw new IllegalStateException(id + " did not start: see " + contender.log(id), e);
+                }
+                LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+            }
         }
     }
 

@@ -1,8 +1,6 @@
 package io.serviceregistry.bench.peer;
 
 import io.grpc.Channel;
-import io.serviceregistry.bench.cluster.Jcmd;
-import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.RegistryTarget;
 import io.serviceregistry.bench.load.SampleInstance;
@@ -16,42 +14,86 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.StatusRequest;
-import io.serviceregistry.testkit.NodeJava;
-import io.serviceregistry.testkit.ServerProcess;
+import io.serviceregistry.testkit.FreePorts;
+import io.serviceregistry.testkit.SystemCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** The service registry of this checkout. */
-final class RegistryContender implements Contender {
-    private final Path directory;
-    private final NodeJava java;
-    private final RegistryCluster cluster;
+/**
+ * Three registry nodes, started by the launcher with the configuration files of {@code cluster-config/three-nodes}. Only the ports are
+ * replaced, so that several clusters can run at the same time.
+ */
+final class RegistryContender extends Contender {
+    private static final Pattern ADDRESS = Pattern.compile("(\\w+): \"127\\.0\\.0\\.1:(\\d+)\"");
+    private static final List<String> IDS = List.of("n1", "n2", "n3");
+
+    private final List<String> launcher;
+    private final Map<String, Integer> freePortByShippedPort = new HashMap<>();
+    private final Map<String, Set<Integer>> portsByProtocol = new HashMap<>();
     private final String writer = UUID.randomUUID().toString();
 
-    RegistryContender(Path directory, NodeJava java) {
-        this.directory = directory;
-        this.java = java;
-        this.cluster = new RegistryCluster(3, directory, java, "");
-    }
-
-    /** A new directory beside its own, for further servers. */
-    Path beside(String name) {
+    /**
+     * Writes the configuration files without starting the nodes.
+     *
+     * @param launcher the command of a node, without {@code --config}
+     * @param settings YAML sections to append to each file; may be empty
+     */
+    RegistryContender(Path directory, Path checkout, List<String> launcher, String settings) {
+        super(directory);
+        this.launcher = launcher;
         try {
-            return Files.createDirectories(directory.resolveSibling(name));
+            for (String id : IDS) {
+                String shipped = Files.readString(checkout.resolve("cluster-config/three-nodes/" + id + ".yaml"));
+                Files.writeString(config(id), ADDRESS.matcher(shipped).replaceAll(this::withFreePort) + settings);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    NodeJava java() {
-        return java;
+    /**
+     * Creates the class archive of a launcher unless it is up to date, as the installation of a package does. Otherwise the first timed
+     * starts would run without it.
+     *
+     * @return false if the launcher has no archive
+     */
+    static boolean prepareClassArchive(Path launcher) {
+        Path script = launcher.resolveSibling("class-archive");
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        return Files.isExecutable(script)
+                && SystemCommand.run(List.of(script.toString(), java.toString()))
+                        .endsWith(".jsa");
+    }
+
+    private String withFreePort(MatchResult address) {
+        int port = freePortByShippedPort.computeIfAbsent(
+                address.group(2), shipped -> FreePorts.find(1).get(0));
+        portsByProtocol
+                .computeIfAbsent(address.group(1), protocol -> new LinkedHashSet<>())
+                .add(port);
+        return address.group(1) + ": \"127.0.0.1:" + port + '"';
+    }
+
+    private Path config(String id) {
+        return directory().resolve(id + ".yaml");
+    }
+
+    /** Returns the ports of a key of the member list, such as {@code http}, in the order of {@link #ids}. */
+    List<Integer> ports(String protocol) {
+        return List.copyOf(portsByProtocol.getOrDefault(protocol, Set.of()));
     }
 
     @Override
@@ -60,23 +102,19 @@ final class RegistryContender implements Contender {
     }
 
     @Override
-    public List<String> ids() {
-        return cluster.ids();
+    List<String> ids() {
+        return IDS;
     }
 
     @Override
-    public List<String> addresses() {
-        return cluster.addresses();
+    List<String> addresses() {
+        return ports("grpc").stream().map(port -> "127.0.0.1:" + port).toList();
     }
 
     @Override
-    public void start(String id) {
-        cluster.start(id);
-    }
-
-    @Override
-    public ServerProcess process(String id) {
-        return cluster.process(id);
+    List<String> command(String id) {
+        return Stream.concat(launcher.stream(), Stream.of("--config", config(id).toString()))
+                .toList();
     }
 
     @Override
@@ -85,14 +123,14 @@ final class RegistryContender implements Contender {
     }
 
     @Override
-    public void read(Channel channel, Duration deadline) {
+    void read(Channel channel, Duration deadline) {
         var unused = DiscoveryServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
                 .discover(DiscoverRequest.newBuilder().setService("none").build());
     }
 
     @Override
-    public boolean leads(Channel channel, Duration deadline) {
+    boolean leads(Channel channel, Duration deadline) {
         return AdminServiceGrpc.newBlockingStub(channel)
                         .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
                         .status(StatusRequest.getDefaultInstance())
@@ -102,7 +140,7 @@ final class RegistryContender implements Contender {
     }
 
     @Override
-    public void write(Channel channel, long number, Duration deadline) {
+    void write(Channel channel, long number, Duration deadline) {
         InstanceNames.Name name = new InstanceNames.Name("outage", "i-" + number % 1000, number);
         var unused = RegistrationServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
@@ -114,15 +152,5 @@ final class RegistryContender implements Contender {
                         .setInstance(SampleInstance.of(name)
                                 .setLease(LeasePolicy.newBuilder().setTtlMillis(Pair.TTL.toMillis())))
                         .build());
-    }
-
-    @Override
-    public Optional<Long> heapBytes(String id) {
-        return Optional.of(new Jcmd(java.javaHome(), process(id).pid()).heapBytesInUse());
-    }
-
-    @Override
-    public void close() {
-        cluster.close();
     }
 }

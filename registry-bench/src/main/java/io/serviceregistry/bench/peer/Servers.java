@@ -4,6 +4,7 @@ import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.load.Target;
 import io.serviceregistry.testkit.ServerProcess;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /** Three processes that take load. */
 interface Servers extends AutoCloseable {
@@ -21,6 +22,21 @@ interface Servers extends AutoCloseable {
         return processes().stream()
                 .mapToLong(process -> ProcessCpu.micros(process.pid()))
                 .sum();
+    }
+
+    /**
+     * Waits up to a second until these servers use less than a fifth of a core. Work that follows a load, such as compilation or a
+     * snapshot, would otherwise slow down the system that is measured next.
+     */
+    default void awaitQuiet() {
+        long intervalMicros = 125_000;
+        for (int i = 0; i < 8; i++) {
+            long before = cpuMicros();
+            LockSupport.parkNanos(intervalMicros * 1_000);
+            if (cpuMicros() - before < intervalMicros / 5) {
+                return;
+            }
+        }
     }
 
     /** Kills what runs. */

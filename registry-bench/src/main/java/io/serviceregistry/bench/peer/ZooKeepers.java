@@ -25,20 +25,20 @@ record ZooKeepers(List<ServerProcess> processes, List<String> addresses) impleme
         dataDir=./.
         """;
 
-    /** Starts them on the registry's Java, with its heap. */
-    static ZooKeepers beside(RegistryContender registry) {
+    /** Starts the servers and returns immediately. */
+    static ZooKeepers start(Testbed testbed) {
         List<Integer> ports = FreePorts.find(9);
         List<ServerProcess> processes = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            Path directory = registry.beside("zookeeper-" + id);
+            Path directory = testbed.newDirectory("zookeeper-" + id);
             try {
                 Files.writeString(directory.resolve("myid"), Integer.toString(id));
                 Files.writeString(directory.resolve("zoo.cfg"), CONFIG.formatted(ports.toArray()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            List<String> command = registry.java()
+            List<String> command = testbed.java()
                     .running(PROGRAM.toString(), "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg");
             processes.add(ServerProcess.start("zookeeper", command, directory, directory.resolve("log")));
             addresses.add("127.0.0.1:" + ports.get(3 * id - 1));

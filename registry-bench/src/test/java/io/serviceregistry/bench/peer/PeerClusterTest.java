@@ -37,13 +37,48 @@ class PeerClusterTest {
         }
         assumeTrue(Files.isExecutable(EtcdContender.DEBIAN_PROGRAM), "no etcd: Debian's package is etcd-server");
         try (EtcdContender etcd = new EtcdContender(directory, EtcdContender.DEBIAN_PROGRAM)) {
-            etcd.ids().forEach(etcd::start);
-            etcd.ids().forEach(new Probe(etcd)::awaitReady);
+            etcd.startAll();
             assertThat(etcd.ids()).contains(new Probe(etcd).leader());
             try (Target target = etcd.target(1)) {
                 registrationsAreKeysWithLeases(etcd, target);
                 renewalsAndReadsSucceed(target);
             }
+        }
+    }
+
+    @Test
+    void consulReturnsTheRegisteredInstances() {
+        Path program = ConsulServers.onPath();
+        assumeTrue(Files.isExecutable(program), "consul is not on the PATH: conda-forge has the package");
+        try (ConsulServers consul = ConsulServers.start(directory, program)) {
+            lookupsFindTheInstancesOnceAfterReplacement(consul);
+        }
+    }
+
+    @Test
+    void nodesFromTheLauncherAcceptTheLoadForConsul() {
+        Path checkout = Path.of("..").toAbsolutePath();
+        Path launcher = checkout.resolve("registry-node/bin/registry-node");
+        assertThat(RegistryContender.prepareClassArchive(launcher)).isTrue();
+        try (RegistryContender registry =
+                new RegistryContender(directory, checkout, List.of(launcher.toString()), ConsulLoads.SETTINGS)) {
+            registry.startAll();
+
+            lookupsFindTheInstancesOnceAfterReplacement(ConsulServers.of(registry));
+        }
+    }
+
+    /** A lookup fails unless it returns exactly ten instances. */
+    private static void lookupsFindTheInstancesOnceAfterReplacement(ConsulServers servers) {
+        servers.awaitReady();
+        try (Target target = servers.target(1)) {
+            InstanceNames names = new InstanceNames("read", 30);
+            Population.register(target, names, 30);
+            Population.register(target, names, 30);
+
+            LoadResult result = hundredCalls(Workload.DISCOVER.callers(target, size(8), names, new long[0]));
+
+            assertThat(result.errors()).isEmpty();
         }
     }
 

@@ -1,4 +1,4 @@
-package io.serviceregistry.bench.doors;
+package io.serviceregistry.bench.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -35,16 +35,16 @@ import org.jspecify.annotations.Nullable;
  * Confined to its event loop, and closed with it. The JDK's client would pool the connections of all clients.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // whatever fails closes the channel, and that fails the request
-final class HttpConnection {
+public final class HttpConnection {
     private static final int MAX_BODY_BYTES = 256 << 20;
     private static final int PATIENCE_SECONDS = 90; // longer than a long poll
 
-    record Request(String method, String path, String body) {}
+    public record Request(String method, String path, String body) {}
 
     /** An answer with a status of success; its body is as it was sent. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Answer(HttpHeaders headers, byte[] body) {
-        String text() {
+    public record Answer(HttpHeaders headers, byte[] body) {
+        public String text() {
             if (!headers.contains("content-encoding", "gzip", true)) {
                 return new String(body, UTF_8);
             }
@@ -58,15 +58,18 @@ final class HttpConnection {
 
     private final EventLoop loop;
     private final int port;
+    private final String acceptEncoding;
     private @Nullable Socket socket;
 
-    HttpConnection(EventLoop loop, int port) {
+    /** Creates a connection that is opened by its first request, and accepts compressed responses if {@code gzip} is true. */
+    public HttpConnection(EventLoop loop, int port, boolean gzip) {
         this.loop = loop;
         this.port = port;
+        this.acceptEncoding = gzip ? "gzip" : "identity";
     }
 
     /** From any thread. Fails for any status but 2xx. */
-    CompletableFuture<Answer> send(Request request) {
+    public CompletableFuture<Answer> send(Request request) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         loop.execute(() -> {
             if (socket == null || !socket.isFree()) {
@@ -86,7 +89,7 @@ final class HttpConnection {
         encoded.headers()
                 .set("host", "127.0.0.1:" + port)
                 .set("accept", "application/json")
-                .set("accept-encoding", "gzip")
+                .set("accept-encoding", acceptEncoding)
                 .set("content-type", "application/json")
                 .setInt("content-length", encoded.content().readableBytes());
         return encoded;

@@ -1,0 +1,134 @@
+package io.serviceregistry.bench.peer;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.load.Caller;
+import io.serviceregistry.bench.load.HttpConnection;
+import io.serviceregistry.bench.load.HttpConnection.Answer;
+import io.serviceregistry.bench.load.HttpConnection.Request;
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.Target;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Load on Consul's HTTP API. Registrations use the catalog endpoint, which responds after the Raft commit; the agent endpoint of Consul
+ * also succeeds if the write has reached no server. Each caller has one HTTP/1.1 connection, without compression.
+ *
+ * <p>Callers with the same index share their connection, so only one load may run at a time. That keeps the connections below Consul's
+ * default limit for one client address.
+ */
+final class ConsulTarget implements Target {
+    private static final int HOSTS = 1_000;
+    private static final String INSTANCE_MARKER = "\"Service\":{";
+
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
+            Runtime.getRuntime().availableProcessors(), BackgroundThreads.named("load"), NioIoHandler.newFactory());
+    private final Map<Integer, HttpConnection> connections = new ConcurrentHashMap<>();
+    private final List<Integer> ports;
+    private final long seed;
+
+    ConsulTarget(List<Integer> ports, long seed) {
+        this.ports = ports;
+        this.seed = seed;
+    }
+
+    /** Returns true if every server answers a consistent read. */
+    boolean isReady() {
+        return IntStream.range(0, ports.size())
+                .allMatch(server -> connection(server)
+                        .send(lookup("none", Freshness.LINEARIZABLE))
+                        .handle((response, failure) -> failure == null)
+                        .join());
+    }
+
+    /** Reports 0 as the id of each lease, because catalog entries have none. */
+    @Override
+    public Caller registering(int index, InstanceNames names, LongConsumer leases) {
+        HttpConnection connection = connection(index);
+        return completion -> send(connection, registration(names.next()), completion, response -> {
+            leases.accept(0);
+            completion.succeeded(1);
+        });
+    }
+
+    /** The host depends on the name alone, so that a repeated name replaces the instance. */
+    private static Request registration(InstanceNames.Name name) {
+        String id = name.service() + '-' + name.id();
+        int host = Math.floorMod(id.hashCode(), HOSTS);
+        return new Request(
+                "PUT",
+                "/v1/catalog/register",
+                "{\"Node\":\"host-" + host + "\",\"Address\":\"" + address(host) + "\",\"Service\":{\"ID\":\"" + id
+                        + "\",\"Service\":\"" + name.service() + "\",\"Address\":\"" + address(name.number())
+                        + "\",\"Port\":8080,\"Meta\":{\"version\":\"1.27.3\",\"commit\":\"0f3c9a1e\",\"zone\":\"eu-west-1a\"}}}");
+    }
+
+    private static String address(long number) {
+        return "10." + (number >> 16 & 255) + '.' + (number >> 8 & 255) + '.' + (number & 255);
+    }
+
+    @Override
+    public Renewals renewals(int index) {
+        throw new UnsupportedOperationException("Consul's catalog has no leases");
+    }
+
+    @Override
+    public Caller discovering(int index, InstanceNames names, int services, Freshness freshness) {
+        HttpConnection connection = connection(index);
+        List<Request> requests = IntStream.range(0, services)
+                .mapToObj(service -> lookup(names.service(service), freshness))
+                .toList();
+        SplittableRandom order = new SplittableRandom(seed + index);
+        return completion -> send(connection, requests.get(order.nextInt(services)), completion, response -> {
+            if (countInstances(response.text()) == InstanceNames.PER_SERVICE) {
+                completion.succeeded(1);
+            } else {
+                completion.failed("INSTANCES_MISSING");
+            }
+        });
+    }
+
+    private static Request lookup(String service, Freshness freshness) {
+        return new Request(
+                "GET", "/v1/health/service/" + service + (freshness == Freshness.LOCAL ? "?stale" : "?consistent"), "");
+    }
+
+    /** Does not parse the JSON, which would cost the generator more CPU than the response costs a server. */
+    private static int countInstances(String json) {
+        int count = 0;
+        for (int at = json.indexOf(INSTANCE_MARKER); at >= 0; at = json.indexOf(INSTANCE_MARKER, at + 1)) {
+            count++;
+        }
+        return count;
+    }
+
+    private HttpConnection connection(int index) {
+        return connections.computeIfAbsent(
+                index, unused -> new HttpConnection(loops.next(), ports.get(index % ports.size()), false));
+    }
+
+    private static void send(
+            HttpConnection connection, Request request, Caller.Completion completion, Consumer<Answer> onResponse) {
+        var unused = connection.send(request).whenComplete((response, failure) -> {
+            if (failure == null) {
+                onResponse.accept(response);
+            } else {
+                completion.failed(failure.toString());
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        var unused = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    }
+}
