@@ -51,14 +51,14 @@ final class ConsulLoad {
         Future<LoadResult> changes = threads.submit(
                 () -> OpenLoop.run(servers.callers(Servers.WRITERS, this::change), fleet.changesPerSecond(), phases));
         Figures figures = new Figures();
-        figures.add("CPU, % of a core", servers.cpuPercent(phases.warmUp(), phases.measure()));
+        figures.addCpu(servers.cpuPercent(phases.warmUp(), phases.measure()));
         figures.add("registration", changes.get());
         long deadline = nowNanos() + PATIENCE.toNanos();
         while (pollers.stream().anyMatch(Poller::isBehind) && nowNanos() < deadline) {
             TimeUnit.MILLISECONDS.sleep(50);
         }
         Duration rest = phases.measure().dividedBy(REST_FRACTION);
-        figures.add("CPU while nothing changes, % of a core", servers.cpuPercent(Duration.ZERO, rest));
+        figures.add("CPU while nothing changes, % of a core", Figures.sum(servers.cpuPercent(Duration.ZERO, rest)));
         Latency.Figures answers = told.figures();
         figures.add("changes told", (double) answers.count());
         figures.add(answers.name() + ", p50, ms", answers.p50Millis());

@@ -45,6 +45,7 @@ import picocli.CommandLine.Spec;
 public final class DoorsCommand implements Callable<Integer> {
     static final String SETTINGS = "eureka: {enabled: true}\nconsul: {enabled: true}\n";
     private static final String EUREKA_SERVER = ".ci/fleets/target/eureka-server/arguments";
+    private static final String REGISTERED = "The instances are registered; the load starts.\n";
 
     private enum Door {
         EUREKA,
@@ -127,6 +128,7 @@ public final class DoorsCommand implements Callable<Integer> {
         if (!Files.exists(checkout.resolve(EUREKA_SERVER))) {
             print("No Eureka server to compare with: '.ci/fleets/build eureka-server' fetches one.\n");
             ours.populate();
+            print(REGISTERED);
             return report(ours.measure(deltas));
         }
         int port = FreePorts.find(1).get(0);
@@ -136,6 +138,7 @@ public final class DoorsCommand implements Callable<Integer> {
             Future<?> populated = ours.threads().submit(theirs::populate);
             ours.populate();
             populated.get();
+            print(REGISTERED);
             Future<Figures> eureka = ours.threads().submit(() -> theirs.measure(deltas));
             Figures registry = ours.measure(deltas);
             print(registry.beside("Eureka", eureka.get()));

@@ -39,9 +39,7 @@ record EurekaLoad(Fleet fleet, Servers servers, ExecutorService threads) {
         Future<LoadResult> heartbeats = begin(Servers.WRITERS, fleet.instances() / INTERVAL_SECONDS, this::heartbeat);
         Future<LoadResult> changes = begin(Servers.WRITERS, fleet.changesPerSecond(), this::change);
         Figures figures = new Figures();
-        figures.add(
-                "CPU, % of a core",
-                servers.cpuPercent(fleet.phases().warmUp(), fleet.phases().measure()));
+        figures.addCpu(servers.cpuPercent(fleet.phases().warmUp(), fleet.phases().measure()));
         figures.add("fetch", fetches.get());
         figures.add("heartbeat", heartbeats.get());
         figures.add("registration", changes.get());

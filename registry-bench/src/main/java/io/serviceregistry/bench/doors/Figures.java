@@ -3,6 +3,7 @@ package io.serviceregistry.bench.doors;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.report.Table;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,17 @@ final class Figures {
 
     void add(String measure, double value) {
         values.put(measure, value);
+    }
+
+    /** Adds the CPU use of the processes, each in percent of one core. */
+    void addCpu(List<Double> processes) {
+        add("CPU, % of a core", sum(processes));
+        add("CPU of the busiest process", Collections.max(processes));
+        add("CPU of the idlest process", Collections.min(processes));
+    }
+
+    static double sum(List<Double> values) {
+        return values.stream().mapToDouble(Double::doubleValue).sum();
     }
 
     void add(String call, LoadResult result) {

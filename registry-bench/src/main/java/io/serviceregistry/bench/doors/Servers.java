@@ -92,17 +92,20 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
         }
     }
 
-    /** What all processes together take of one core, in percent, for a time that begins after a delay; blocks. */
-    double cpuPercent(Duration delay, Duration time) throws InterruptedException {
+    /** Returns the CPU use of each process, in percent of one core, for a time that begins after a delay; blocks. */
+    List<Double> cpuPercent(Duration delay, Duration time) throws InterruptedException {
         TimeUnit.NANOSECONDS.sleep(delay.toNanos());
-        long before = cpuMicros();
+        long[] before = cpuMicros();
         TimeUnit.NANOSECONDS.sleep(time.toNanos());
-        return 100.0 * (cpuMicros() - before) / TimeUnit.MICROSECONDS.convert(time);
+        long[] after = cpuMicros();
+        return IntStream.range(0, after.length)
+                .mapToObj(i -> 100.0 * (after[i] - before[i]) / TimeUnit.MICROSECONDS.convert(time))
+                .toList();
     }
 
-    private long cpuMicros() {
+    private long[] cpuMicros() {
         return processes.stream()
                 .mapToLong(each -> ProcessCpu.micros(each.pid()))
-                .sum();
+                .toArray();
     }
 }
