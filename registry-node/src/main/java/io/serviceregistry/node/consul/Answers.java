@@ -10,6 +10,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import io.serviceregistry.node.http.BudgetedResponses;
 import io.serviceregistry.node.http.ResponseBody;
 import io.serviceregistry.node.http.SharedResponses;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -25,7 +26,11 @@ final class Answers {
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Rows that are written one by one, so that a long list is never in memory as a tree. */
-    record Rows(Stream<? extends JsonNode> stream) {}
+    record Rows(Stream<byte[]> stream) {
+        static Rows of(Stream<? extends JsonNode> rows) {
+            return new Rows(rows.map(Answers::bytes));
+        }
+    }
 
     private final Executor thread;
     private final SharedResponses shared;
@@ -77,10 +82,19 @@ final class Answers {
                 if (!first.getAndSet(false)) {
                     out.write(',');
                 }
-                out.write(bytes(row));
+                out.write(row);
             });
             out.write(']');
         };
+    }
+
+    /** The inverse of {@link #bytes}. */
+    static JsonNode tree(byte[] json) {
+        try {
+            return JSON.readTree(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // of JSON that this class wrote
+        }
     }
 
     static byte[] bytes(Object value) {

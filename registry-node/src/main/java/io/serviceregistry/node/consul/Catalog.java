@@ -75,13 +75,19 @@ record Catalog(String namespace, CatalogView view, Lookups lookups, Marks marks)
     }
 
     Stream<Listing> all() {
-        return CatalogReads.instances(view, namespace).map(Listing::of);
+        return instances().map(Listing::of);
+    }
+
+    Stream<InstanceView> instances() {
+        return CatalogReads.instances(view, namespace);
     }
 
     Stream<Listing> ofService(String service) {
-        return meantBy(service).stream()
-                .flatMap(name -> view.instancesOf(key(name)).stream())
-                .map(Listing::of);
+        return instancesOf(service).map(Listing::of);
+    }
+
+    Stream<InstanceView> instancesOf(String service) {
+        return meantBy(service).stream().flatMap(name -> view.instancesOf(key(name)).stream());
     }
 
     Stream<Listing> ofNode(String node) {
@@ -97,7 +103,11 @@ record Catalog(String namespace, CatalogView view, Lookups lookups, Marks marks)
     }
 
     Weights weights(Listing listing) {
-        return Weights.of(listing, !lookups.fineWeights().of(listing.name()).isEmpty());
+        return Weights.of(listing, hasFineWeights(listing.key().service()));
+    }
+
+    boolean hasFineWeights(ServiceKey service) {
+        return lookups.fineWeights().names().contains(ServiceNames.toConsul(service.service()));
     }
 
     private Stream<Listing> listed(Set<InstanceKey> keys) {

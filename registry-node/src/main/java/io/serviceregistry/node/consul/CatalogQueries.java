@@ -6,26 +6,31 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
+import io.serviceregistry.node.consul.EncodedRows.Row;
+import io.serviceregistry.node.consul.EncodedRows.Shape;
 import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.core.access.Scope;
 import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.service.DeniedException;
 import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The reads of {@code /v1/catalog} and {@code /v1/health}. */
-record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
+record CatalogQueries(Queries queries, Shapes shapes, EncodedRows encoded, String namespace) {
     /** The service of Consul's own servers, which every list has. */
     static final String CONSUL = "consul";
 
@@ -48,17 +53,13 @@ record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
     }
 
     CompletableFuture<HttpResponse> service(Call call) {
-        return ofService(
-                call, FilterText.OF_ROW, (catalog, listings) -> listings.map(listing -> shapes.row(catalog, listing)));
+        return ofService(call, FilterText.OF_ROW, Shape.CATALOG, row -> true);
     }
 
     CompletableFuture<HttpResponse> health(Call call) {
         boolean passing = call.flag("passing");
         return ofService(
-                call,
-                FilterText.OF_HEALTH,
-                (catalog, listings) -> listings.filter(listing -> !passing || listing.status() == CheckStatus.PASSING)
-                        .map(listing -> shapes.health(catalog, listing)));
+                call, FilterText.OF_HEALTH, Shape.HEALTH, row -> !passing || row.status() == CheckStatus.PASSING);
     }
 
     /** Spring asks here whether it is in maintenance, so who may only register the service is shown the checks of his node. */
@@ -68,7 +69,7 @@ record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
                         .filter(listing -> listing.name().equals(call.name())))
                 .filter(FilterText.read(call, FilterText.OF_CHECK))
                 .toList();
-        return ofService(call, FilterText.OF_CHECK, (catalog, listings) -> serviceChecks(listings))
+        return ofService(call, FilterText.OF_CHECK, Shape.CHECKS, row -> !row.ofNode())
                 .exceptionallyCompose(failure -> Failures.cause(failure) instanceof DeniedException
                         ? queries.answerAlone(
                                 call, new Topic(Topic.Kind.SERVICE, call.name()), own, need(Verb.REGISTER, call))
@@ -80,20 +81,22 @@ record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
         return list(
                 call,
                 new Topic(Topic.Kind.NODE, call.name()),
-                seen -> new Answers.Rows(
+                seen -> Answers.Rows.of(
                         Shapes.checks(seen.discoverable(seen.catalog().ofNode(call.name())))
                                 .filter(filter)));
     }
 
     CompletableFuture<HttpResponse> checksInState(Call call) {
-        String state = call.name().equals("any") ? "" : Listing.word(Definition.status(call.name()));
-        Predicate<JsonNode> filter = FilterText.read(call, FilterText.OF_CHECK)
-                .and(check -> state.isEmpty() || check.path("Status").asText().equals(state));
+        Set<CheckStatus> states = call.name().equals("any")
+                ? EnumSet.allOf(CheckStatus.class)
+                : EnumSet.of(Definition.status(call.name()));
+        Predicate<Row> filter = filter(call, FilterText.OF_CHECK);
         return list(
                 call,
                 Topic.EVERYTHING,
-                seen -> new Answers.Rows(
-                        Shapes.checks(chosen(call, seen, seen.catalog().all())).filter(filter)));
+                seen -> new Answers.Rows(rows(call, seen, seen.catalog().instances(), Shape.CHECKS)
+                        .filter(row -> states.contains(row.status()) && filter.test(row))
+                        .map(Row::json)));
     }
 
     CompletableFuture<HttpResponse> nodes(Call call) {
@@ -101,7 +104,7 @@ record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
         return list(
                 call,
                 Topic.EVERYTHING,
-                seen -> new Answers.Rows(seen.catalog().lookups().byNode().names().stream()
+                seen -> Answers.Rows.of(seen.catalog().lookups().byNode().names().stream()
                         .flatMap(node ->
                                 chosen(call, seen, seen.catalog().ofNode(node)).max(NodeClaims.BY_TRUST).stream())
                         .map(listing -> shapes.node(listing.document().node()))
@@ -130,17 +133,38 @@ record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
         });
     }
 
-    private CompletableFuture<HttpResponse> ofService(
-            Call call, String selectors, BiFunction<Catalog, Stream<Listing>, Stream<ObjectNode>> rows) {
-        Predicate<JsonNode> filter = FilterText.read(call, selectors);
+    private CompletableFuture<HttpResponse> ofService(Call call, String selectors, Shape shape, Predicate<Row> wanted) {
+        Predicate<Row> filter = wanted.and(filter(call, selectors));
         return queries.answer(
                 call,
                 new Topic(Topic.Kind.SERVICE, call.name()),
-                seen -> new Answers.Rows(rows.apply(
-                                seen.catalog(),
-                                chosen(call, seen, seen.catalog().ofService(call.name())))
-                        .filter(filter)),
+                seen -> new Answers.Rows(rows(call, seen, seen.catalog().instancesOf(call.name()), shape)
+                        .filter(filter)
+                        .map(Row::json)),
                 need(Verb.DISCOVER, call));
+    }
+
+    /** Returns the rows of the instances that the call selects and may discover. The maintenance check of a node appears once. */
+    private Stream<Row> rows(Call call, Seen seen, Stream<InstanceView> instances, Shape shape) {
+        BiPredicate<List<String>, Document.Node> selection = selection(call);
+        Set<String> inMaintenance = new HashSet<>();
+        return instances
+                .filter(seen::mayDiscover)
+                .map(instance -> encoded.of(seen.catalog(), instance, shape))
+                .filter(instance -> selection.test(instance.tags(), instance.node()))
+                .mapMulti((instance, rows) -> instance.rows().forEach(row -> {
+                    if (!row.ofNode() || inMaintenance.add(instance.node().name())) {
+                        rows.accept(row);
+                    }
+                }));
+    }
+
+    private static Predicate<Row> filter(Call call, String selectors) {
+        if (call.parameters("filter").isEmpty()) {
+            return row -> true;
+        }
+        Predicate<JsonNode> filter = FilterText.read(call, selectors);
+        return row -> filter.test(Answers.tree(row.json()));
     }
 
     private CompletableFuture<HttpResponse> list(Call call, Topic topic, Function<Seen, Object> answer) {
@@ -169,15 +193,24 @@ record CatalogQueries(Queries queries, Shapes shapes, String namespace) {
     }
 
     private static Stream<Listing> chosen(Call call, Seen seen, Stream<Listing> listings) {
-        List<String> tags = call.parameters("tag");
-        List<String> pairs = call.parameters("node-meta");
+        BiPredicate<List<String>, Document.Node> selection = selection(call);
         return seen.discoverable(listings)
-                .filter(listing -> tags.stream()
-                        .allMatch(tag ->
-                                listing.document().service().tags().stream().anyMatch(tag::equalsIgnoreCase)))
-                .filter(listing -> pairs.stream()
-                        .map(pair -> pair.split(":", 2))
+                .filter(listing -> selection.test(
+                        listing.document().service().tags(), listing.document().node()));
+    }
+
+    /** Tests the tags and the node of an instance against the parameters {@code tag} and {@code node-meta}. */
+    private static BiPredicate<List<String>, Document.Node> selection(Call call) {
+        List<String> wanted = call.parameters("tag");
+        List<String[]> pairs = call.parameters("node-meta").stream()
+                .map(pair -> pair.split(":", 2))
+                .toList();
+        if (wanted.isEmpty() && pairs.isEmpty()) {
+            return (tags, node) -> true;
+        }
+        return (tags, node) -> wanted.stream().allMatch(tag -> tags.stream().anyMatch(tag::equalsIgnoreCase))
+                && pairs.stream()
                         .allMatch(pair -> (pair.length == 2 ? pair[1] : "")
-                                .equals(listing.document().node().meta().get(pair[0]))));
+                                .equals(node.meta().get(pair[0])));
     }
 }

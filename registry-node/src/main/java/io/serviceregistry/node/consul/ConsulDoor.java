@@ -156,7 +156,7 @@ public final class ConsulDoor implements Door {
                 topic -> apart.getOrDefault(topic, narrow),
                 () -> node.consensus().leaderId().isPresent(),
                 node.random());
-        CatalogQueries catalog = new CatalogQueries(queries, shapes, catalogs.namespace());
+        CatalogQueries catalog = new CatalogQueries(queries, shapes, new EncodedRows(shapes), catalogs.namespace());
         AgentQueries agent = new AgentQueries(catalogs, narrow, shapes);
         ClusterQueries cluster =
                 new ClusterQueries(node.useCases().administration(), node.cluster(), config.datacenter());

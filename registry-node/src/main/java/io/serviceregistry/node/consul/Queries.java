@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
@@ -101,7 +100,7 @@ final class Queries {
             return result;
         }
         if (result instanceof Answers.Rows rows) {
-            Iterator<? extends JsonNode> all = rows.stream().iterator();
+            Iterator<byte[]> all = rows.stream().iterator();
             seen.from().requireKnown(all::hasNext);
             return new Answers.Rows(
                     StreamSupport.stream(Spliterators.spliteratorUnknownSize(all, Spliterator.ORDERED), false));

@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.Quoted;
 import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.core.access.Rule;
 import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.service.ReadView;
 import java.util.List;
@@ -16,6 +17,11 @@ record Seen(Catalog catalog, ReadView from) {
         return from.rights().show(catalog.key(service));
     }
 
+    boolean mayDiscover(InstanceView instance) {
+        return from.rights()
+                .allow(Need.of(Verb.DISCOVER, instance.instance().key().service()));
+    }
+
     boolean mayDiscoverAll() {
         return from.rights().show(new ServiceKey(catalog.namespace(), Rule.ALL));
     }
@@ -25,7 +31,7 @@ record Seen(Catalog catalog, ReadView from) {
     }
 
     Stream<Listing> discoverable(Stream<Listing> listings) {
-        return listings.filter(listing -> may(Verb.DISCOVER, listing));
+        return listings.filter(listing -> mayDiscover(listing.view()));
     }
 
     /** Anybody can name any node and id. So a write knows only what its caller may register, and nobody else's id stands in its way. */

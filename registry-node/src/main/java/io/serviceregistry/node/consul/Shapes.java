@@ -90,7 +90,7 @@ record Shapes(String datacenter) {
         return json;
     }
 
-    private static ObjectNode check(Listing listing, Listing.Shown check) {
+    static ObjectNode check(Listing listing, Listing.Shown check) {
         Document.Label label = check.label();
         boolean ofNode = isOfNode(check);
         ObjectNode json = object().put("Node", listing.node())
@@ -107,7 +107,7 @@ record Shapes(String datacenter) {
         return indexed(json, listing);
     }
 
-    private static boolean isOfNode(Listing.Shown check) {
+    static boolean isOfNode(Listing.Shown check) {
         return check.label().type().equals(Listing.MAINTENANCE)
                 && check.label().id().equals(Listing.NODE_MAINTENANCE);
     }

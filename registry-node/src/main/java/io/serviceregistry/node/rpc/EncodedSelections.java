@@ -3,6 +3,7 @@ package io.serviceregistry.node.rpc;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.ServiceView;
+import io.serviceregistry.node.door.TwoGenerations;
 import io.serviceregistry.node.service.Choice;
 import io.serviceregistry.node.service.Selection;
 import java.util.List;

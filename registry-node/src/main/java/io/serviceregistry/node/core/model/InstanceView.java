@@ -14,6 +14,12 @@ public record InstanceView(Instance instance, @Nullable StatusOverride override,
         return EffectiveStatus.of(instance, override);
     }
 
+    /** Returns true if both consist of the same objects. This is cheaper than {@link #equals}, and implies it. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean isMadeOfTheSameAs(InstanceView other) {
+        return instance == other.instance && override == other.override && held == other.held;
+    }
+
     /**
      * True when it belongs into healthy answers. A hold looks past the lapse and past nothing else: who is drained, down or
      * taken out by an operator does not come back because it fell silent.

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.rpc;
+package io.serviceregistry.node.door;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Whether a value is still right is for its owner to say: values are found by key alone.
  */
-final class TwoGenerations<K, V> {
+public final class TwoGenerations<K, V> {
     private static final class Generation<K, V> {
         final Map<K, V> values = new ConcurrentHashMap<>();
         /** Of all that was ever put: what is replaced counts again, and the turn comes sooner. */
@@ -23,24 +23,22 @@ final class TwoGenerations<K, V> {
     private volatile Generation<K, V> older = new Generation<>();
 
     /** {@code maxBytes} bounds each of the two, but for the value that fills it. */
-    TwoGenerations(long maxBytes) {
+    public TwoGenerations(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
     /** The value of a key in the newer generation. */
-    @Nullable
-    V newer(K key) {
+    public @Nullable V newer(K key) {
         return newer.values.get(key);
     }
 
     /** The value of a key in the older generation; whoever goes on using it puts it again. */
-    @Nullable
-    V older(K key) {
+    public @Nullable V older(K key) {
         return older.values.get(key);
     }
 
     /** Puts a value that takes so many bytes into the newer generation, in place of the former one. */
-    void put(K key, V value, long bytes) {
+    public void put(K key, V value, long bytes) {
         Generation<K, V> generation = newer;
         generation.values.put(key, value);
         if (generation.bytes.addAndGet(bytes) > maxBytes) {
@@ -49,7 +47,7 @@ final class TwoGenerations<K, V> {
     }
 
     /** How many values there are. */
-    int size() {
+    public int size() {
         return newer.values.size() + older.values.size();
     }
 

@@ -1,0 +1,63 @@
+package io.serviceregistry.node.door;
+
+import io.serviceregistry.node.core.model.InstanceView;
+import java.lang.ref.SoftReference;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+
+/**
+ * Caches the encoding of each instance until the instance changes. Thread-safe.
+ *
+ * <p>Instances are values, and every change creates a new one. So an encoding is current if it was made from the same objects, in
+ * whichever view they are found. At worst, two readers with views of different ages replace each other's entries.
+ *
+ * <p>The size is bounded by {@link TwoGenerations}. Only reads fill the cache, and the garbage collector may drop it if it is no longer
+ * used or memory is short.
+ *
+ * @param <K> identifies an instance, and everything besides the instance that its encoding depends on
+ */
+public final class InstanceCache<K, V> {
+    /** The approximate size of an entry without its value. */
+    private static final int ENTRY_BYTES = 200;
+
+    private record Entry<V>(InstanceView view, V value) {}
+
+    private final long maxGenerationBytes;
+    private final ToIntFunction<V> bytes;
+    private volatile SoftReference<TwoGenerations<K, Entry<V>>> entries = new SoftReference<>(null);
+
+    /** {@code bytes} estimates the size of a value. */
+    public InstanceCache(long maxGenerationBytes, ToIntFunction<V> bytes) {
+        this.maxGenerationBytes = maxGenerationBytes;
+        this.bytes = bytes;
+    }
+
+    /** Returns the cached encoding of the instance, and calls {@code encode} if there is no current one. */
+    public V get(K key, InstanceView view, Function<InstanceView, V> encode) {
+        TwoGenerations<K, Entry<V>> generations = generations();
+        Entry<V> newer = generations.newer(key);
+        if (newer != null && newer.view().isMadeOfTheSameAs(view)) {
+            return newer.value();
+        }
+        Entry<V> older = generations.older(key);
+        Entry<V> entry =
+                older != null && older.view().isMadeOfTheSameAs(view) ? older : new Entry<>(view, encode.apply(view));
+        generations.put(key, entry, (long) bytes.applyAsInt(entry.value()) + ENTRY_BYTES);
+        return entry.value();
+    }
+
+    /** Returns the number of entries. */
+    public int size() {
+        return generations().size();
+    }
+
+    /** If two threads find none, the entries of one are lost, which only costs another encoding. */
+    private TwoGenerations<K, Entry<V>> generations() {
+        TwoGenerations<K, Entry<V>> generations = entries.get();
+        if (generations == null) {
+            generations = new TwoGenerations<>(maxGenerationBytes);
+            entries = new SoftReference<>(generations);
+        }
+        return generations;
+    }
+}
