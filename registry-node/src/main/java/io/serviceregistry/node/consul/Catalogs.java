@@ -80,10 +80,11 @@ final class Catalogs {
         return see(() -> reads.viewToWrite(caller, namespace));
     }
 
-    /** On the thread: follows this node's state, and ends the waits that it concerns. */
-    void tick(Waits waits) {
+    /** Catches up with this node's state, and wakes the queries that it affects. Called on the thread after each change. */
+    void update(Waits waits) {
         try {
-            advance(reads.current(), true).ifPresent(waits::wake);
+            // If the history lags behind the view, another update follows when it has caught up.
+            advance(reads.current(), true).or(this::findCurrent).ifPresent(waits::wake);
         } catch (RuntimeException e) {
             if (current != null && !(e instanceof NotServingException)) {
                 LOG.error("The index for Consul's clients failed, and is made anew", e);

@@ -31,10 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class ConsulDoor implements Door {
     private static final Logger LOG = LoggerFactory.getLogger(ConsulDoor.class);
 
-    /** How late a blocking query may hear of a change; all changes within it are one answer. */
-    private static final long TICK_MILLIS = 20;
-
-    private static final long TTL_TIMERS_EVERY_MILLIS = 250;
     private static final long BRIDGE_EVERY_MILLIS = 1_000;
 
     /** Beside those of blocking queries, which may all be woken at once. */
@@ -83,16 +79,13 @@ public final class ConsulDoor implements Door {
 
     @Override
     public void start() {
-        var unused = index.scheduleWithFixedDelay(() -> catalogs.tick(waits), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         TtlTimers timers = new TtlTimers(node.useCases().registrations(), node.consensus(), node.clock());
-        var unusedTimers = index.scheduleWithFixedDelay(
-                () -> catalogs.findCurrent().ifPresent(timers::tick),
-                0,
-                TTL_TIMERS_EVERY_MILLIS,
-                TimeUnit.MILLISECONDS);
+        IndexUpdater updater = new IndexUpdater(catalogs, waits, timers, index, node.clock());
+        node.useCases().watches().catalogReads().onChange(updater::changed);
+        updater.changed();
         config.bridge().ifPresent(url -> {
             Bridge bridge = bridge(new HttpAgent(url));
-            var unusedToo = scheduler("consul-bridge")
+            var unused = scheduler("consul-bridge")
                     .scheduleWithFixedDelay(bridge::tick, 0, BRIDGE_EVERY_MILLIS, TimeUnit.MILLISECONDS);
         });
     }

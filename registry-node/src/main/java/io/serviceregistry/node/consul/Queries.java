@@ -132,7 +132,7 @@ final class Queries {
                     }
                     return call.endAfter(
                                     waitMillis + random.nextLong(waitMillis / JITTER + 1),
-                                    waits.add(call.caller().address(), topic, index, seen.catalog()))
+                                    waits.add(call.caller().address(), topic, index, catalogs::findCurrent))
                             .thenCompose(woken -> read(call, topic, needs));
                 });
     }

@@ -6,12 +6,18 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The blocking queries of a node. They have no thread, and all that wait for the same are looked at as one. Thread-safe. */
 final class Waits {
-    private record Wait(Topic topic, long index) {}
+    private record Wait(Topic topic, long index) {
+        boolean isOver(Catalog catalog) {
+            return topic.unchangedSince(catalog) > index;
+        }
+    }
 
     private final int max;
     private final FairShare<CompletableFuture<Void>> slots;
@@ -24,8 +30,12 @@ final class Waits {
         this.slots = new FairShare<>(max, displaced -> displaced.completeExceptionally(full()));
     }
 
-    /** Completes when the topic changes after {@code seen}. Whoever has waited enough completes or cancels it himself. */
-    CompletableFuture<Void> add(String caller, Topic topic, long index, Catalog seen) {
+    /**
+     * Returns a future that completes when the topic changes after the index. The caller completes or cancels it on a timeout.
+     *
+     * @param current returns the newest catalog, if the state is usable
+     */
+    CompletableFuture<Void> add(String caller, Topic topic, long index, Supplier<Optional<Catalog>> current) {
         Wait wait = new Wait(topic, index);
         CompletableFuture<Void> woken = new CompletableFuture<>();
         if (!slots.tryAdd(caller, woken)) {
@@ -36,12 +46,15 @@ final class Waits {
                 woken.completeExceptionally(AdmissionControl.stopping());
             }
             waiting.computeIfAbsent(wait, any -> new HashSet<>()).add(woken);
-            lookedAtRevision = Math.min(lookedAtRevision, seen.revision());
         }
         var unused = woken.whenComplete((done, failure) -> {
             slots.remove(caller, woken);
             remove(wait, woken);
         });
+        // A change since the caller's read may have been handled before this query was added.
+        if (current.get().map(wait::isOver).orElse(true)) {
+            woken.complete(null);
+        }
         return woken;
     }
 
@@ -51,7 +64,7 @@ final class Waits {
 
     void wake(Catalog catalog) {
         toLookAt(catalog.revision()).stream()
-                .filter(wait -> wait.topic().unchangedSince(catalog) > wait.index())
+                .filter(wait -> wait.isOver(catalog))
                 .forEach(this::end);
     }
 

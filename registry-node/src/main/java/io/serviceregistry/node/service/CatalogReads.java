@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.watch.ChangeHistory;
+import io.serviceregistry.node.watch.WatchHub;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,11 +18,16 @@ import java.util.stream.Stream;
 /** Whole views, for a door that keeps an index of its own and shows of it what a caller's rights allow. Thread-safe, never blocks. */
 public final class CatalogReads {
     private final Reads reads;
-    private final ChangeHistory history;
+    private final WatchHub hub;
 
-    CatalogReads(Reads reads, ChangeHistory history) {
+    CatalogReads(Reads reads, WatchHub hub) {
         this.reads = reads;
-        this.history = history;
+        this.hub = hub;
+    }
+
+    /** Calls the listener whenever {@link #current} or {@link #findChanges} may have another result. It must not block or throw. */
+    public void onChange(Runnable listener) {
+        hub.addListener(listener);
     }
 
     /** A view with the caller's rights in it; throws and completes as {@link Discovery} does. */
@@ -47,7 +53,7 @@ public final class CatalogReads {
 
     /** As {@link ChangeHistory#findBetween}. */
     public Optional<List<ChangeSet>> findChanges(long afterRevision, long toRevision) {
-        return history.findBetween(afterRevision, toRevision);
+        return hub.history().findBetween(afterRevision, toRevision);
     }
 
     /** All instances of a namespace, by service and id. */

@@ -152,7 +152,7 @@ public final class Watches {
 
     /** For a door that follows all changes once, on behalf of all its callers. */
     public CatalogReads catalogReads() {
-        return new CatalogReads(reads, hub.history());
+        return new CatalogReads(reads, hub);
     }
 
     /** This node's state now, and how old it may be. */

@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.watch.WatchContent.Resync.Reason;
 import io.serviceregistry.node.watch.WatchStart.Resume;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
@@ -41,6 +42,7 @@ public final class WatchHub {
     /** Tasks of {@link #thread} that are queued or running. A change must not overtake them. */
     private final AtomicInteger tasks = new AtomicInteger();
 
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile long worstLag;
     private long reviewedAtRevision;
     private @Nullable RuntimeException ended;
@@ -68,6 +70,7 @@ public final class WatchHub {
             enqueue(() -> {
                 changes.forEach(this::append);
                 reviewIfRightsChanged();
+                notifyListeners();
             });
         }
     }
@@ -82,6 +85,7 @@ public final class WatchHub {
                     && isSmall(changes);
             if (inline) {
                 changes.forEach(this::append);
+                notifyListeners();
             }
             return inline;
         } finally {
@@ -141,7 +145,20 @@ public final class WatchHub {
         enqueue(() -> {
             log.reset(view.image().revision());
             subscriptions.all().forEach(each -> each.replace(view, Reason.STATE_REPLACED));
+            notifyListeners();
         });
+    }
+
+    /**
+     * Calls the listener after the {@link #history} has grown or was reset, and after {@link #endAll} and {@link #goOn}. It must not
+     * block or throw.
+     */
+    public void addListener(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    private void notifyListeners() {
+        listeners.forEach(Runnable::run);
     }
 
     /** Once a second: tells the quiet how far they are, and gives up who is too far behind. */
@@ -229,12 +246,16 @@ public final class WatchHub {
         enqueue(() -> {
             ended = cause;
             subscriptions.all().forEach(each -> each.end(cause));
+            notifyListeners();
         });
     }
 
     /** Watches may begin again. */
     public void goOn() {
-        enqueue(() -> ended = null);
+        enqueue(() -> {
+            ended = null;
+            notifyListeners();
+        });
     }
 
     /** The changes that are kept, for whoever was not there. */

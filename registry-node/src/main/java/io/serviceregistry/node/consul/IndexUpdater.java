@@ -1,0 +1,82 @@
+package io.serviceregistry.node.consul;
+
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Updates the index, and wakes the blocking queries, when the node's state changes. It sets no timer while nothing changes, unless an
+ * instance has a check for the {@link TtlTimers}. Only {@link #changed} may be called from other threads than that of the index.
+ */
+final class IndexUpdater {
+    private static final long TTL_TIMERS_EVERY_MILLIS = 250;
+
+    /**
+     * An update visits every distinct query. Under a stream of changes, a pause of this many times its duration limits updates to a
+     * quarter of a core. A change that arrives after the pause is not delayed.
+     */
+    private static final int PAUSE_FACTOR = 3;
+
+    private static final long MAX_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
+
+    private final Catalogs catalogs;
+    private final Waits waits;
+    private final TtlTimers timers;
+    private final ScheduledExecutorService thread;
+    private final Clock clock;
+    private final AtomicBoolean updateScheduled = new AtomicBoolean();
+    private volatile long pauseUntilNanos;
+    private boolean timersScheduled;
+
+    IndexUpdater(Catalogs catalogs, Waits waits, TtlTimers timers, ScheduledExecutorService thread, Clock clock) {
+        this.catalogs = catalogs;
+        this.waits = waits;
+        this.timers = timers;
+        this.thread = thread;
+        this.clock = clock;
+        this.pauseUntilNanos = clock.monotonicNanos();
+    }
+
+    /** Schedules an update, unless one is about to start. Never blocks or throws. */
+    void changed() {
+        if (updateScheduled.compareAndSet(false, true)) {
+            schedule(this::update, pauseUntilNanos - clock.monotonicNanos());
+        }
+    }
+
+    private void update() {
+        updateScheduled.set(false);
+        long startNanos = clock.monotonicNanos();
+        catalogs.update(waits);
+        long endNanos = clock.monotonicNanos();
+        pauseUntilNanos = endNanos + Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * (endNanos - startNanos));
+        if (!timersScheduled && hasTimers()) {
+            tickTimers();
+        }
+    }
+
+    private void tickTimers() {
+        timersScheduled = hasTimers();
+        if (timersScheduled) {
+            schedule(this::tickTimers, TimeUnit.MILLISECONDS.toNanos(TTL_TIMERS_EVERY_MILLIS));
+        }
+        catalogs.findCurrent().ifPresent(timers::tick);
+    }
+
+    private boolean hasTimers() {
+        return catalogs.findCurrent()
+                .filter(catalog -> !catalog.lookups().timed().isEmpty())
+                .isPresent();
+    }
+
+    private void schedule(Runnable task, long delayNanos) {
+        try {
+            var unused = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+            // The node is stopping, and has ended all blocking queries.
+        }
+    }
+}
