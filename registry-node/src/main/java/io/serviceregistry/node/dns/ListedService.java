@@ -6,79 +6,192 @@ import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.view.ServiceView;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The instances that DNS lists of a service at one moment. The records of a tag are made when they are first asked for. */
+/**
+ * The instances of a service that DNS lists. Queries wait while it is updated, so an update decodes and hashes only the instances that
+ * have changed. The records of a tag are built when they are first requested. Confined to the door's thread.
+ */
 final class ListedService {
     private static final String ANY_TAG = "";
 
-    private final ServiceView service;
+    /** A host, or a port of a host, shared by the instances that have it. */
+    private static final class Address {
+        int instances;
+
+        /** The last build of records that included it. */
+        long build;
+
+        boolean isFirstIn(long currentBuild) {
+            boolean first = build != currentBuild;
+            build = currentBuild;
+            return first;
+        }
+    }
+
+    /** What is listed of an instance; the tags are in lower case. */
+    private record Listed(Target target, Address host, Address port, List<String> tags) {}
+
+    /** {@code listed} is null if the instance is unhealthy or has no usable endpoint. */
+    private record Entry(InstanceView view, @Nullable Listed listed) {
+        String id() {
+            return view.instance().key().instanceId();
+        }
+
+        int size() {
+            return 1 + view.instance().spec().tags().size();
+        }
+    }
+
     private final DnsConfig config;
-    private final IdentityHashMap<InstanceSpec, Target> bySpec;
-    private final Map<String, List<Target>> byTag = new HashMap<>();
+    private final Map<Host, Address> hosts = new HashMap<>();
+    private final Map<Map.Entry<Host, Integer>, Address> ports = new HashMap<>();
     private final Map<String, Records> records = new HashMap<>();
+    private @Nullable ServiceView service;
+    private List<Entry> entries = List.of();
+    private @Nullable Map<String, List<Listed>> byTag;
+    private long builds;
     private int size;
 
-    /** Only the addresses that {@code former} has not read are read, and its records stay where a change has not touched them. */
-    ListedService(ServiceView service, DnsConfig config, @Nullable ListedService former) {
-        List<InstanceView> instances = service.instances();
-        this.service = service;
+    ListedService(DnsConfig config) {
         this.config = config;
-        this.bySpec = new IdentityHashMap<>(instances.size());
+    }
+
+    /** Merges the entries with the current instances; both are in the order of their ids. */
+    void update(ServiceView current) {
+        if (service != null && service.isMadeOfTheSameAs(current)) {
+            return;
+        }
+        List<InstanceView> instances = current.instances();
+        List<Entry> merged = new ArrayList<>(instances.size());
+        int next = 0;
         for (InstanceView instance : instances) {
-            InstanceSpec spec = instance.instance().spec();
-            size += 1 + spec.tags().size();
-            if (isListed(instance)) {
-                Target known = former == null ? null : former.bySpec.get(spec);
-                if (known != null) {
-                    add(spec, known);
-                } else {
-                    Target.of(spec).ifPresent(target -> add(spec, target));
-                }
+            while (next < entries.size() && isOutdated(entries.get(next), instance)) {
+                remove(entries.get(next++));
             }
+            boolean unchanged =
+                    next < entries.size() && entries.get(next).view().isMadeOfTheSameAs(instance);
+            merged.add(unchanged ? entries.get(next++) : add(instance));
         }
-        if (former != null) {
-            keepRecordsOf(former);
-        }
+        entries.subList(next, entries.size()).forEach(this::remove);
+        entries = merged;
+        service = current;
     }
 
-    boolean shows(ServiceView current) {
-        return service.isMadeOfTheSameAs(current);
-    }
-
-    /** Its instances and their tags. */
+    /** Returns the number of its instances and their tags. */
     int size() {
         return size;
     }
 
-    /** Of a tag in lower case; of all instances for the empty one. */
+    /** Returns the records of a tag in lower case, or of all instances for the empty tag. */
     Optional<Records> find(String tag) {
-        return Optional.ofNullable(byTag.get(tag))
-                .map(targets -> records.computeIfAbsent(tag, first -> Records.of(targets, config.weightScale())));
+        return Optional.ofNullable(records.computeIfAbsent(tag, first -> {
+            List<Listed> instances = tag.equals(ANY_TAG) ? listed() : byTag().getOrDefault(tag, List.of());
+            return instances.isEmpty() ? null : build(instances);
+        }));
     }
 
-    private void keepRecordsOf(ListedService former) {
-        former.records.forEach((tag, made) -> {
-            if (Objects.equals(byTag.get(tag), former.byTag.get(tag))) {
-                records.put(tag, made);
-            }
-        });
+    private static boolean isOutdated(Entry entry, InstanceView next) {
+        return !entry.view().isMadeOfTheSameAs(next)
+                && entry.id().compareTo(next.instance().key().instanceId()) <= 0;
     }
 
-    private void add(InstanceSpec spec, Target target) {
-        bySpec.put(spec, target);
-        byTag.computeIfAbsent(ANY_TAG, first -> new ArrayList<>()).add(target);
-        for (String tag : spec.tags()) {
-            byTag.computeIfAbsent(tag.toLowerCase(Locale.ROOT), first -> new ArrayList<>())
-                    .add(target);
+    private Entry add(InstanceView instance) {
+        InstanceSpec spec = instance.instance().spec();
+        Target target = isListed(instance) ? Target.of(spec).orElse(null) : null;
+        Listed listed = null;
+        if (target != null) {
+            listed = new Listed(
+                    target,
+                    acquire(hosts, target.host()),
+                    acquire(ports, Map.entry(target.host(), target.port())),
+                    spec.tags().stream()
+                            .map(tag -> tag.toLowerCase(Locale.ROOT))
+                            .toList());
+            invalidate(listed);
         }
+        Entry entry = new Entry(instance, listed);
+        size += entry.size();
+        return entry;
+    }
+
+    private void remove(Entry entry) {
+        size -= entry.size();
+        Listed listed = entry.listed();
+        if (listed != null) {
+            Target target = listed.target();
+            release(hosts, target.host());
+            release(ports, Map.entry(target.host(), target.port()));
+            invalidate(listed);
+        }
+    }
+
+    private void invalidate(Listed changed) {
+        records.remove(ANY_TAG);
+        for (String tag : changed.tags()) {
+            records.remove(tag);
+            byTag = null;
+        }
+    }
+
+    private static <K> Address acquire(Map<K, Address> addresses, K key) {
+        Address address = addresses.computeIfAbsent(key, first -> new Address());
+        address.instances++;
+        return address;
+    }
+
+    private static <K> void release(Map<K, Address> addresses, K key) {
+        addresses.computeIfPresent(key, (same, address) -> --address.instances == 0 ? null : address);
+    }
+
+    private List<Listed> listed() {
+        List<Listed> all = new ArrayList<>(entries.size());
+        for (Entry entry : entries) {
+            if (entry.listed() != null) {
+                all.add(entry.listed());
+            }
+        }
+        return all;
+    }
+
+    private Map<String, List<Listed>> byTag() {
+        if (byTag == null) {
+            byTag = new HashMap<>();
+            for (Listed listed : listed()) {
+                for (String tag : listed.tags()) {
+                    byTag.computeIfAbsent(tag, first -> new ArrayList<>()).add(listed);
+                }
+            }
+        }
+        return byTag;
+    }
+
+    /** Lists each host once, and each of its ports once. Weights that are too large for SRV keep their proportions. */
+    private Records build(List<Listed> instances) {
+        int heaviest = 0;
+        for (Listed listed : instances) {
+            heaviest = Math.max(heaviest, listed.target().weight());
+        }
+        double scale = Math.min(config.weightScale(), Target.MAX_WEIGHT / (double) heaviest);
+        long build = ++builds;
+        List<Target> targets = new ArrayList<>(instances.size());
+        Map<RecordType, List<Host>> byType = new EnumMap<>(RecordType.class);
+        for (Listed listed : instances) {
+            Host host = listed.target().host();
+            if (listed.host().isFirstIn(build)) {
+                byType.computeIfAbsent(host.type(), type -> new ArrayList<>()).add(host);
+            }
+            if (listed.port().isFirstIn(build)) {
+                targets.add(listed.target().scaled(scale));
+            }
+        }
+        return new Records(targets, byType);
     }
 
     /** By the checks, since the status of a held instance is LAPSED whatever they say. */

@@ -3,7 +3,6 @@ package io.serviceregistry.node.dns;
 import io.serviceregistry.node.config.DnsConfig;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.core.view.ServiceView;
 import io.serviceregistry.node.service.ReadView;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -68,19 +67,21 @@ final class ServiceRecords {
     }
 
     private ListedService listed(CatalogView view, ServiceKey key) {
-        ServiceView service = view.service(key).orElseThrow();
-        ListedService former = kept.get(key);
-        if (former != null && former.shows(service)) {
-            return former;
+        ListedService service = kept.computeIfAbsent(key, first -> new ListedService(config));
+        keptSize -= service.size();
+        service.update(view.service(key).orElseThrow());
+        keptSize += service.size();
+        if (keptSize > MAX_KEPT) {
+            evict();
         }
-        ListedService made = new ListedService(service, config, former);
-        kept.put(key, made);
-        keptSize += made.size() - (former == null ? 0 : former.size());
+        return service;
+    }
+
+    private void evict() {
         Iterator<ListedService> oldest = kept.values().iterator();
         while (keptSize > MAX_KEPT && kept.size() > 1) {
             keptSize -= oldest.next().size();
             oldest.remove();
         }
-        return made;
     }
 }

@@ -8,6 +8,8 @@ import java.util.Optional;
 
 /** What an SRV record says of an instance. */
 record Target(Host host, int port, int weight) {
+    static final int MAX_WEIGHT = 0xFFFF;
+
     /** By its first endpoint; or by the one named "ip", where the Eureka door puts the address of a host name. */
     static Optional<Target> of(InstanceSpec spec) {
         if (spec.endpoints().isEmpty()) {
