@@ -40,12 +40,14 @@ final class Fetches {
     private final SharedResponses responses;
     private final ListEncoder encoder;
     private final Vips vips;
+    private final Summaries summaries;
 
     /** {@code maxBytes} bounds the caches from which responses are assembled. */
     Fetches(Executor thread, int maxBytes) {
         this.responses = new SharedResponses(thread);
-        this.encoder = new ListEncoder(maxBytes / 2);
+        this.encoder = new ListEncoder(maxBytes / 4 * 3);
         this.vips = new Vips(maxBytes / 8);
+        this.summaries = new Summaries(maxBytes / 8);
     }
 
     CompletableFuture<HttpResponse> answer(
@@ -85,7 +87,7 @@ final class Fetches {
 
     private SharedResponses.Content content(Key key, NamespaceView view) {
         Question question = key.question();
-        Question.Found found = question.find(view, vips);
+        Question.Found found = question.find(view, vips, summaries);
         view.from().requireKnown(() -> !found.hash().isEmpty()); // a client would drop the instances that it knows
         long version = question.version(found.revision(), view.from().state().timeMillis());
         List<Deflated> parts = encoder.encode(question.kind(), found, key.format());

@@ -8,10 +8,16 @@ import java.util.List;
 /**
  * Encodes answers in runs of instances, and keeps the runs. A run ends where the name of an instance says so, whatever stands before it.
  * So a change costs one run, and lists that have most in common share most runs: full and delta, or those of callers with different rights.
+ *
+ * <p>The full list is first divided into sections of whole applications, in the same way. A section in which no service has changed is
+ * reused without reading its instances.
  */
 final class ListEncoder {
     /** Runs have 64 instances on average: 50 KB, more than deflate looks back. */
     private static final int RUN_BITS = 6;
+
+    /** Sections of small applications have about 256 instances, so they cut few runs short. */
+    private static final int SECTION_BITS = 8;
 
     private static final int MAX_RUN = 256;
     private static final int BYTES_OF_A_VERSION = 48;
@@ -21,10 +27,17 @@ final class ListEncoder {
 
     private record Run(Format format, String previousApp, List<Listed.Version> instances) {}
 
+    /** A new version of a section replaces the previous one. */
+    private record SectionKey(Format format, String previousApp, String lastApp, int applications) {}
+
+    private record Section(List<Application.Version> versions, List<Deflated> runs) {}
+
     private final Kept<Run, Deflated> runs;
+    private final Kept<SectionKey, Section> sections;
 
     ListEncoder(long maxBytes) {
-        this.runs = new Kept<>(maxBytes);
+        this.runs = new Kept<>(maxBytes / 2);
+        this.sections = new Kept<>(maxBytes / 2);
     }
 
     /** The parts of an answer; none when the one application or instance is not there. */
@@ -40,16 +53,78 @@ final class ListEncoder {
             case APP ->
                 instances.isEmpty()
                         ? List.of()
-                        : apps(format.openSingle("application"), instances, format.closeSingle(), format);
-            case ALL, DELTA, VIP, SECURE_VIP ->
-                apps(format.openList(found.revision(), found.hash()), instances, format.closeList(), format);
+                        : enclose(
+                                format.openSingle("application"),
+                                runs("", instances, format),
+                                format.closeSingle(),
+                                format);
+            case ALL -> list(found, sections(found.applications(), format), format);
+            case DELTA, VIP, SECURE_VIP -> list(found, runs("", instances, format), format);
         };
     }
 
-    private List<Deflated> apps(String open, Collection<Listed> instances, String close, Format format) {
-        List<Deflated> parts = new ArrayList<>(List.of(new Deflated(open)));
-        List<Listed> run = new ArrayList<>();
+    private static List<Deflated> list(Question.Found found, List<Deflated> runs, Format format) {
+        return enclose(format.openList(found.revision(), found.hash()), runs, format.closeList(), format);
+    }
+
+    private static List<Deflated> enclose(String open, List<Deflated> runs, String close, Format format) {
+        List<Deflated> parts = new ArrayList<>(runs.size() + 2);
+        parts.add(new Deflated(open));
+        parts.addAll(runs);
+        parts.add(new Deflated(runs.isEmpty() ? close : format.closeApp() + close));
+        return parts;
+    }
+
+    private List<Deflated> sections(List<Question.Sized> applications, Format format) {
+        List<Deflated> parts = new ArrayList<>();
+        List<Application> section = new ArrayList<>();
         String previousApp = "";
+        for (Iterator<Question.Sized> rest = applications.iterator(); rest.hasNext(); ) {
+            Question.Sized next = rest.next();
+            section.add(next.application());
+            if (!rest.hasNext() || section.size() == MAX_RUN || endsASection(next)) {
+                parts.addAll(section(previousApp, section, format));
+                previousApp = next.application().name();
+                section.clear();
+            }
+        }
+        return parts;
+    }
+
+    /** The chance grows with the size of the application, so that small ones are compressed together. */
+    private static boolean endsASection(Question.Sized app) {
+        return (app.application().name().hashCode() * GOLDEN_RATIO) >>> (Integer.SIZE - SECTION_BITS) < app.size();
+    }
+
+    private List<Deflated> section(String previousApp, List<Application> applications, Format format) {
+        SectionKey key = new SectionKey(
+                format, previousApp, applications.get(applications.size() - 1).name(), applications.size());
+        List<Application.Version> versions = new ArrayList<>();
+        boolean cacheable = true;
+        for (Application app : applications) {
+            versions.addAll(app.versions());
+            cacheable &= app.isCacheable();
+        }
+        Section cached = cacheable ? sections.find(key).orElse(null) : null;
+        if (cached != null && cached.versions().equals(versions)) {
+            return cached.runs();
+        }
+        List<Deflated> parts = runs(
+                previousApp,
+                applications.stream().flatMap(app -> app.instances().stream()).toList(),
+                format);
+        if (cacheable) {
+            long bytes = parts.stream().mapToLong(Deflated::bytes).sum() + (long) BYTES_OF_A_VERSION * versions.size();
+            sections.put(key, new Section(versions, parts), bytes);
+        }
+        return parts;
+    }
+
+    /** {@code afterApp} is the application that precedes the instances, or empty. */
+    private List<Deflated> runs(String afterApp, Collection<Listed> instances, Format format) {
+        List<Deflated> parts = new ArrayList<>();
+        List<Listed> run = new ArrayList<>();
+        String previousApp = afterApp;
         for (Iterator<Listed> rest = instances.iterator(); rest.hasNext(); ) {
             Listed next = rest.next();
             run.add(next);
@@ -59,7 +134,6 @@ final class ListEncoder {
                 run.clear();
             }
         }
-        parts.add(new Deflated(instances.isEmpty() ? close : format.closeApp() + close));
         return parts;
     }
 

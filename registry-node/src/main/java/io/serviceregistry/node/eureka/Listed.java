@@ -97,7 +97,7 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
         return view != null && view.instance().spec().weight() % InstanceSpec.DEFAULT_WEIGHT != 0;
     }
 
-    private static boolean canBeShown(InstanceView view) {
+    static boolean canBeShown(InstanceView view) {
         return EurekaMapper.isOfEureka(view.instance())
                 || !view.instance().spec().endpoints().isEmpty();
     }

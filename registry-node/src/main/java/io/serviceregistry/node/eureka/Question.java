@@ -3,9 +3,11 @@ package io.serviceregistry.node.eureka;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.eureka.Summaries.Summary;
 import io.serviceregistry.node.service.NamespaceView;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,29 +40,58 @@ record Question(Kind kind, String app, String name) {
     /**
      * What is answered.
      *
+     * @param applications those of the full list, which are encoded as a whole; otherwise none
+     * @param instances those of any other response
      * @param hash how many instances of each status a client has when it is up to date
      * @param revision the answer is whole up to this one
      */
-    record Found(Collection<Listed> instances, String hash, long revision) {}
+    record Found(List<Sized> applications, Collection<Listed> instances, String hash, long revision) {}
+
+    /** An application, and how many instances it shows: at least one. */
+    record Sized(Application application, int size) {}
 
     /** Grows whenever the answer may change. */
     long version(long revision, long timeMillis) {
         return revision + (kind == Kind.DELTA ? timeMillis / DELTA_STEP_MILLIS : 0);
     }
 
-    Found find(NamespaceView view, Vips vips) {
+    Found find(NamespaceView view, Vips vips, Summaries summaries) {
+        long sinceMillis = view.from().state().timeMillis() - DELTA_MILLIS;
+        return switch (kind) {
+            case ALL -> all(view, summaries, sinceMillis);
+            case DELTA -> delta(view, summaries, sinceMillis);
+            case VIP, SECURE_VIP, APP, INSTANCE -> selection(view, vips);
+        };
+    }
+
+    private static Found all(NamespaceView view, Summaries summaries, long sinceMillis) {
+        List<Sized> shown = new ArrayList<>();
+        StatusCounts counts = new StatusCounts();
+        for (Application app : Application.all(view)) {
+            Summary summary = summaries.of(app, sinceMillis);
+            counts.add(summary.counts());
+            if (summary.size() > 0) {
+                shown.add(new Sized(app, summary.size()));
+            }
+        }
+        return new Found(shown, List.of(), counts.hash(), view.from().state().revision());
+    }
+
+    private Found selection(NamespaceView view, Vips vips) {
         Set<String> apps = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         view.forEachService((service, revision) -> {
             if (concerns(service, revision, view.from().view(), vips)) {
                 apps.add(service.service());
             }
         });
-        List<Listed> all = Listed.inOrder(view.instances(apps::contains));
-        if (kind == Kind.DELTA) {
-            return delta(view, all);
-        }
-        List<Listed> wanted = all.stream().filter(this::wants).toList();
-        return new Found(wanted, hash(wanted), view.from().state().revision());
+        List<Listed> wanted = Listed.inOrder(view.instances(apps::contains)).stream()
+                .filter(this::wants)
+                .toList();
+        return new Found(
+                List.of(),
+                wanted,
+                StatusCounts.of(wanted).hash(),
+                view.from().state().revision());
     }
 
     private boolean concerns(ServiceKey service, long revision, CatalogView view, Vips vips) {
@@ -85,31 +116,42 @@ record Question(Kind kind, String app, String name) {
      * What has come or changed is read from the state, like the hash, so any node knows it. Removals are in the history, which a node
      * lacks after a snapshot. A client that misses one has an instance too many for the hash, and fetches everything.
      */
-    private static Found delta(NamespaceView view, List<Listed> all) {
-        long sinceMillis = view.from().state().timeMillis() - DELTA_MILLIS;
+    private static Found delta(NamespaceView view, Summaries summaries, long sinceMillis) {
         NamespaceView.Recent recent = view.changesSince(sinceMillis);
         SortedMap<Listed.Name, Listed> delta = Listed.before(recent.changes());
         Set<String> reweighted = recent.changes().stream()
                 .filter(change -> Listed.isFinelyWeighted(change.before()) != Listed.isFinelyWeighted(change.after()))
                 .map(change -> Listed.Name.of(change.key()).app())
                 .collect(Collectors.toSet());
-        all.forEach(listed -> {
-            Listed.Name name = listed.name();
-            if (listed.instance().modifiedAtMillis() >= sinceMillis
-                    || delta.containsKey(name)
-                    || reweighted.contains(name.app())) {
-                delta.put(name, listed);
-            }
-        });
-        return new Found(delta.values(), hash(all), recent.revision());
+        Map<String, Set<String>> changedIds = delta.keySet().stream()
+                .collect(Collectors.groupingBy(
+                        Listed.Name::app, Collectors.mapping(Listed.Name::id, Collectors.toSet())));
+        StatusCounts counts = new StatusCounts();
+        for (Application app : Application.all(view)) {
+            Summary summary = summaries.of(app, sinceMillis);
+            counts.add(summary.counts());
+            List<Listed> current = reweighted.contains(app.name())
+                    ? app.instances()
+                    : changed(app, summary, changedIds.getOrDefault(app.name(), Set.of()), sinceMillis);
+            current.forEach(listed -> delta.put(listed.name(), listed));
+        }
+        return new Found(List.of(), delta.values(), counts.hash(), recent.revision());
     }
 
-    private static String hash(Collection<Listed> instances) {
-        Map<EurekaStatus, Integer> counts = new EnumMap<>(EurekaStatus.class);
-        instances.forEach(listed -> counts.merge(listed.status(), 1, Integer::sum));
-        StringBuilder hash = new StringBuilder();
-        counts.forEach(
-                (status, count) -> hash.append(status).append('_').append(count).append('_'));
-        return hash.toString();
+    /** Returns the instances that were changed since this registry time, or have one of these ids. */
+    private static List<Listed> changed(Application app, Summary summary, Set<String> changedIds, long sinceMillis) {
+        Set<String> ids = new HashSet<>(changedIds);
+        for (Summaries.Modified instance : summary.recent()) {
+            if (instance.atMillis() >= sinceMillis) {
+                ids.add(instance.id());
+            }
+        }
+        List<Listed> changed = new ArrayList<>(ids.size());
+        for (String id : ids) {
+            app.find(id)
+                    .ifPresent(found -> changed.add(
+                            new Listed(new Listed.Name(app.name(), id), found, summary.weightUnit(), false)));
+        }
+        return changed;
     }
 }

@@ -218,13 +218,51 @@ class FetchesTest {
         IntStream.range(0, 600).forEach(i -> door.register(spec("orders/" + i)));
         ListEncoder encoder = new ListEncoder(1 << 20);
         Question all = new Question(Question.Kind.ALL, "", "");
-        List<Deflated> before = encoder.encode(all.kind(), all.find(door.local.view(), new Vips(0)), Format.JSON);
+        List<Deflated> before =
+                encoder.encode(all.kind(), all.find(door.local.view(), new Vips(0), new Summaries(0)), Format.JSON);
         door.apply(Fixtures.updateStatus("orders/300", 0, Status.DOWN));
-        assertThat(encoder.encode(all.kind(), all.find(door.local.view(), new Vips(0)), Format.JSON))
+        assertThat(encoder.encode(all.kind(), all.find(door.local.view(), new Vips(0), new Summaries(0)), Format.JSON))
                 .hasSizeGreaterThan(4)
                 .filteredOn(part -> !before.contains(part))
                 .as("beginning, run and end")
                 .hasSize(3);
+    }
+
+    @Test
+    void theFullListOfManyApplicationsFollowsEachChange() {
+        IntStream.range(0, 400).forEach(i -> door.register(spec("app" + i % 200 + '/' + i)));
+        assertThat(client.get("/apps").all("instanceId")).hasSize(400);
+
+        door.apply(Fixtures.deregister("app0/0", 0));
+        door.apply(Fixtures.deregister("app0/200", 0));
+        door.register(spec("a/nowhere").endpoints(List.of()));
+        door.register(spec("APP150/other"));
+        door.apply(Fixtures.override("app99/99", Status.OUT_OF_SERVICE));
+
+        Answer list = client.get("/apps");
+        assertThat(list.hash()).isEqualTo("OUT_OF_SERVICE_1_UP_398_");
+        assertThat(list.json().at("/applications/application")).hasSize(199);
+        assertThat(byName(list)).hasSize(399).containsKey("APP150/other");
+        assertThat(byName(list).get("APP99/99").path("status").asText()).isEqualTo("OUT_OF_SERVICE");
+    }
+
+    @Test
+    void aChangeSummarizesOnlyItsOwnApplicationAgain() {
+        IntStream.range(0, 10).forEach(i -> door.register(spec("app" + i % 200 + '/' + i)));
+        Summaries summaries = new Summaries(1 << 20);
+        List<Summaries.Summary> before = summaries(summaries);
+
+        door.apply(Fixtures.updateStatus("app7/7", 0, Status.DOWN));
+
+        assertThat(summaries(summaries))
+                .filteredOn(summary -> !before.contains(summary))
+                .hasSize(1);
+    }
+
+    private List<Summaries.Summary> summaries(Summaries summaries) {
+        return Application.all(door.local.view()).stream()
+                .map(app -> summaries.of(app, 0))
+                .toList();
     }
 
     private static Map<String, JsonNode> byName(Answer answer) {

@@ -1,0 +1,34 @@
+package io.serviceregistry.node.eureka;
+
+import java.util.Collection;
+import java.util.List;
+
+/** The number of instances in each status. A client compares them with its own after applying a delta. Not thread-safe. */
+final class StatusCounts {
+    private static final List<EurekaStatus> STATUSES = List.of(EurekaStatus.values());
+
+    private final int[] counts = new int[STATUSES.size()];
+
+    static StatusCounts of(Collection<Listed> instances) {
+        StatusCounts all = new StatusCounts();
+        instances.forEach(listed -> all.counts[STATUSES.indexOf(listed.status())]++);
+        return all;
+    }
+
+    void add(StatusCounts other) {
+        for (int i = 0; i < counts.length; i++) {
+            counts[i] += other.counts[i];
+        }
+    }
+
+    /** Returns Eureka's {@code apps__hashcode}, such as {@code DOWN_1_UP_20_}. */
+    String hash() {
+        StringBuilder hash = new StringBuilder();
+        for (int i = 0; i < counts.length; i++) {
+            if (counts[i] != 0) {
+                hash.append(STATUSES.get(i)).append('_').append(counts[i]).append('_');
+            }
+        }
+        return hash.toString();
+    }
+}
