@@ -61,7 +61,10 @@ public final class DoorsCommand implements Callable<Integer> {
     @Option(names = "--instances", defaultValue = "10000", description = "Registered (${DEFAULT-VALUE}).")
     private int instances;
 
-    @Option(names = "--clients", defaultValue = "1000", description = "Each has a connection (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--clients",
+            defaultValue = "1000",
+            description = "Each has a connection, and for Eureka a second one for heartbeats (${DEFAULT-VALUE}).")
     private int clients;
 
     @Option(names = "--changes", defaultValue = "2", description = "Registrations a second (${DEFAULT-VALUE}).")

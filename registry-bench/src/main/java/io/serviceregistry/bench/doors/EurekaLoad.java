@@ -11,7 +11,10 @@ import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 
-/** A fleet with Eureka's defaults: every instance renews, and every client fetches, each 30 seconds. */
+/**
+ * A fleet with Eureka's defaults: every instance renews, and every client fetches, each 30 seconds. Heartbeats use as
+ * many connections as fetches, since each real instance has its own.
+ */
 record EurekaLoad(Fleet fleet, Servers servers, ExecutorService threads) {
     private static final double INTERVAL_SECONDS = 30;
     private static final Request EVERYTHING = new Request("GET", "/eureka/apps/", "");
@@ -36,10 +39,11 @@ record EurekaLoad(Fleet fleet, Servers servers, ExecutorService threads) {
     Figures measure(boolean deltas) throws InterruptedException, ExecutionException {
         Request fetch = deltas ? DELTA : EVERYTHING;
         Future<LoadResult> fetches = begin(fleet.clients(), fleet.clients() / INTERVAL_SECONDS, i -> fetch);
-        Future<LoadResult> heartbeats = begin(Servers.WRITERS, fleet.instances() / INTERVAL_SECONDS, this::heartbeat);
+        Future<LoadResult> heartbeats = begin(fleet.clients(), fleet.instances() / INTERVAL_SECONDS, this::heartbeat);
         Future<LoadResult> changes = begin(Servers.WRITERS, fleet.changesPerSecond(), this::change);
         Figures figures = new Figures();
-        figures.addCpu(servers.cpuPercent(fleet.phases().warmUp(), fleet.phases().measure()));
+        figures.addCpu(
+                servers.cpuPercent(fleet.phases().warmUp(), fleet.phases().measure()));
         figures.add("fetch", fetches.get());
         figures.add("heartbeat", heartbeats.get());
         figures.add("registration", changes.get());

@@ -64,7 +64,8 @@ final class Batch {
         }
         Lifecycle instance = instances.apply(call.required("appName"), call.required("id"));
         return switch (action) {
-            case "Heartbeat" -> instance.heartbeat(call.millis("lastDirtyTimestamp"));
+            case "Heartbeat" ->
+                instance.heartbeat(call.millis("lastDirtyTimestamp"), HeartbeatBatches.Pacing.IMMEDIATE);
             case "Cancel" -> instance.cancel(call.millis("lastDirtyTimestamp"));
             case "StatusUpdate" -> instance.override(EurekaStatus.read("status", call.text("status")));
             case "DeleteStatusOverride" ->

@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Origin;
+import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.service.EndpointUri;
 import io.serviceregistry.node.service.Fitting;
 import io.serviceregistry.node.service.InstanceDraft;
@@ -98,6 +99,17 @@ final class EurekaMapper {
         return kept.status().reported() == spec.status()
                 ? kept
                 : kept.withStatus(EurekaStatus.of(spec.status().effective()), EurekaStatus.UNKNOWN);
+    }
+
+    /**
+     * Checks the usual heartbeat without parsing the document, whose last field is the timestamp. Returns true if the instance is UP and
+     * the heartbeat has the stored timestamp or none (0). False is inconclusive.
+     */
+    static boolean isUpToDate(Instance instance, long dirtyMillis) {
+        InstanceSpec spec = instance.spec();
+        return spec.status() == Status.UP
+                && (dirtyMillis == 0
+                        || spec.origin().document().endsWith(",\"lastDirtyTimestamp\":\"" + dirtyMillis + "\"}"));
     }
 
     private static ObjectNode document(InstanceSpec spec) {

@@ -2,6 +2,9 @@ package io.serviceregistry.node.eureka;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.serviceregistry.node.http.BackToBack;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpMethod;
@@ -41,6 +44,7 @@ final class EurekaRoutes implements HttpRoutes {
     private final Clock clock;
     private final Executor bodies;
     private final Fetches fetches;
+    private final HeartbeatBatches heartbeats;
 
     /** Bodies are read on {@code bodies}; answers are encoded on {@code lists}, a thread that nothing else needs. */
     EurekaRoutes(LocalSide local, Consumer<Listed> errands, Executor bodies, Executor lists) {
@@ -49,6 +53,7 @@ final class EurekaRoutes implements HttpRoutes {
         this.peers = new PeerTalk(local, errands);
         this.clock = local.clock();
         this.bodies = bodies;
+        this.heartbeats = new HeartbeatBatches(useCases.watches()::now);
         this.fetches =
                 new Fetches(lists, (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / SHARE_OF_ANSWERS));
     }
@@ -67,8 +72,8 @@ final class EurekaRoutes implements HttpRoutes {
                 server,
                 "/peerreplication/batch",
                 (call, body) -> Batch.take(body, (app, id) -> instance(call, app, id, true), clock.wallMillis()));
-        route(server, HttpMethod.PUT, INSTANCE, (ctx, call) -> heartbeat(call));
-        change(server, HttpMethod.DELETE, INSTANCE, call -> instance(call).cancel(call.dirtyMillis()));
+        route(server, HttpMethod.PUT, INSTANCE, this::heartbeat);
+        change(server, HttpMethod.DELETE, INSTANCE, this::cancel);
         change(
                 server,
                 HttpMethod.PUT,
@@ -97,11 +102,27 @@ final class EurekaRoutes implements HttpRoutes {
     }
 
     /** Never with a body: Netflix' client reads any as an instance, fails, and does not look at the status. */
-    private CompletableFuture<HttpResponse> heartbeat(Call call) {
+    private CompletableFuture<HttpResponse> heartbeat(ServiceRequestContext ctx, Call call) {
         return completedFuture(instance(call))
-                .thenCompose(instance -> instance.heartbeat(call.dirtyMillis()))
+                .thenCompose(instance -> instance.heartbeat(call.dirtyMillis(), pacing(ctx, instance)))
                 .exceptionally(failure -> Answers.failure(failure).status())
                 .thenApply(status -> Answers.empty(status).toHttpResponse());
+    }
+
+    /** A Eureka server has a short timeout for its peers. */
+    private HeartbeatBatches.Pacing pacing(ServiceRequestContext ctx, Lifecycle instance) {
+        if (instance.ofPeer() || BackToBack.track(ctx, clock)) {
+            return HeartbeatBatches.Pacing.IMMEDIATE;
+        }
+        ScheduledExecutorService timer = ctx.eventLoop().withoutContext();
+        return heartbeats.pacing(instance.stored().key(), task -> {
+            var unused = timer.schedule(task, HeartbeatBatches.WINDOW.toNanos(), TimeUnit.NANOSECONDS);
+        });
+    }
+
+    private CompletableFuture<HttpStatus> cancel(Call call) {
+        Lifecycle instance = instance(call);
+        return heartbeats.flush(instance.stored().key()).thenCompose(flushed -> instance.cancel(call.dirtyMillis()));
     }
 
     private CompletableFuture<HttpResponse> fetch(ServiceRequestContext ctx, Call call, Kind kind) {

@@ -85,11 +85,13 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
     }
 
     /** 404 asks for a registration; 409 tells a peer that the record here is newer. {@code dirtyMillis} may be 0. */
-    CompletableFuture<HttpStatus> heartbeat(long dirtyMillis) {
+    CompletableFuture<HttpStatus> heartbeat(long dirtyMillis, HeartbeatBatches.Pacing pacing) {
         return stored.renewOrDecide(
                         there -> EurekaMapper.isOfEureka(there)
                                 && EurekaMapper.isCopy(there) == ofPeer
-                                && !isOutdated(EurekaMapper.instance(there), dirtyMillis),
+                                && (EurekaMapper.isUpToDate(there, dirtyMillis)
+                                        || !isOutdated(EurekaMapper.instance(there), dirtyMillis)),
+                        pacing,
                         ifThere(view -> heartbeat(view.instance(), dirtyMillis)))
                 .thenApply(status -> {
                     if (ofPeer && status.equals(NOT_FOUND)) {

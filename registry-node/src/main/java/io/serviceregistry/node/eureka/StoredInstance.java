@@ -74,12 +74,13 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
     }
 
     /** The usual heartbeat waits for no reader: this node's view names the lease, and the log says whether it still holds. */
-    CompletableFuture<HttpStatus> renewOrDecide(Predicate<Instance> isUsual, Decision otherwise) {
+    CompletableFuture<HttpStatus> renewOrDecide(
+            Predicate<Instance> isUsual, HeartbeatBatches.Pacing pacing, Decision otherwise) {
         return useCases.discovery()
                 .findForOwner(caller, key, List.of(), LOCAL)
                 .thenCompose(found -> found.map(InstanceView::instance)
                         .filter(isUsual)
-                        .map(there -> renew(there)
+                        .map(there -> pacing.renew(there, () -> renew(there))
                                 .exceptionallyCompose(
                                         failure -> isOvertaken(failure) ? decide(otherwise) : failedFuture(failure)))
                         .orElseGet(() -> decide(otherwise)));

@@ -8,7 +8,9 @@ import io.serviceregistry.node.eureka.PlayedEureka;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +36,8 @@ class EurekaClusterTest {
                     assertThat(at(id).status("PUT", "/apps/ORDERS/a")).isIn(200, 503);
                     soon(() -> assertThat(at(id).get("/apps").all("instanceId")).containsExactly("a", "there"));
                 }
+                soon(() -> assertThat(concurrentHeartbeats(at("n1"), "/apps/ORDERS/a"))
+                        .containsOnly(200));
                 soon(() -> assertThat(eureka.instances).containsOnlyKeys("a", "there"));
                 soon(() -> new NodesHttp(nodes).ok("GET", "n2", "/v1/namespaces/shop/services/orders/instances/a", ""));
                 assertThat(new EurekaClient(nodes.http("n1")).status("GET", "/eureka/apps"))
@@ -61,6 +65,15 @@ class EurekaClusterTest {
                 }
             }
         }
+    }
+
+    /** All but the first wait for a batch. */
+    private static List<Integer> concurrentHeartbeats(EurekaClient client, String path) {
+        List<CompletableFuture<Integer>> statuses = Stream.generate(() -> CompletableFuture.supplyAsync(
+                        () -> client.status("PUT", path), task -> new Thread(task).start()))
+                .limit(8)
+                .toList();
+        return statuses.stream().map(CompletableFuture::join).toList();
     }
 
     private int port(String id) {

@@ -1,0 +1,112 @@
+package io.serviceregistry.node.eureka;
+
+import com.linecorp.armeria.common.HttpStatus;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.Lease;
+import io.serviceregistry.node.service.ReadView;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Delays concurrent heartbeats, so that a fleet costs each node two log entries a second and not one for every renewal tick. A heartbeat
+ * is still acknowledged only after its commit. Eureka's clients send heartbeats from a background thread, by default every 30 seconds.
+ *
+ * <p>A heartbeat is not delayed if it is the only one in progress, or if its lease could expire soon. Thread-safe, never blocks.
+ */
+final class HeartbeatBatches {
+    static final Duration WINDOW = Duration.ofMillis(500);
+
+    /** Only a lease with at least this much time left can wait. It covers many retries at other nodes. */
+    static final Duration MIN_REMAINING = Duration.ofSeconds(30);
+
+    /** Bounds the memory of waiting requests. At this size, the log entry is a small part of their cost. */
+    static final int MAX_BATCH = 256;
+
+    /** Starts the renewal of an instance's lease, at once or later. */
+    interface Pacing {
+        Pacing IMMEDIATE = (instance, renewal) -> renewal.get();
+
+        CompletableFuture<HttpStatus> renew(Instance instance, Supplier<CompletableFuture<HttpStatus>> renewal);
+    }
+
+    /** The renewal starts when {@code due} completes. */
+    private record Heartbeat(CompletableFuture<Void> due, CompletableFuture<HttpStatus> result) {}
+
+    private final Supplier<ReadView> now;
+    private final Map<InstanceKey, Heartbeat> inProgress = new HashMap<>();
+    private CompletableFuture<Void> batch = CompletableFuture.completedFuture(null);
+    private int batchSize;
+
+    /** {@code now} returns this node's view. */
+    HeartbeatBatches(Supplier<ReadView> now) {
+        this.now = now;
+    }
+
+    /** Returns the pacing for one heartbeat. {@code afterWindow} runs a task when the {@link #WINDOW} has passed. */
+    Pacing pacing(InstanceKey key, Executor afterWindow) {
+        return (instance, renewal) -> canWait(instance) ? add(key, afterWindow, renewal) : renewal.get();
+    }
+
+    /**
+     * Starts a waiting heartbeat of the instance, and completes when it has finished. A cancel must not overtake it: the heartbeat would
+     * get 404, and the client would register again while it shuts down.
+     */
+    CompletableFuture<Void> flush(InstanceKey key) {
+        Heartbeat heartbeat;
+        synchronized (this) {
+            heartbeat = inProgress.get(key);
+        }
+        if (heartbeat == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        heartbeat.due().complete(null);
+        return heartbeat.result().handle((status, failure) -> null);
+    }
+
+    private boolean canWait(Instance instance) {
+        ReadView view = now.get();
+        Lease lease = view.leaseOf(instance).orElse(null);
+        return lease != null
+                && !instance.lapsed()
+                && view.ageMillis().isPresent()
+                && view.remainingMillis(lease).orElse(Long.MAX_VALUE)
+                                - view.ageMillis().getAsLong()
+                        >= MIN_REMAINING.toMillis();
+    }
+
+    private CompletableFuture<HttpStatus> add(
+            InstanceKey key, Executor afterWindow, Supplier<CompletableFuture<HttpStatus>> renewal) {
+        Heartbeat heartbeat;
+        boolean full;
+        synchronized (this) {
+            if (batch.isDone() && !inProgress.isEmpty()) {
+                CompletableFuture<Void> next = new CompletableFuture<>();
+                afterWindow.execute(() -> next.complete(null));
+                batch = next;
+                batchSize = 0;
+            }
+            full = ++batchSize >= MAX_BATCH;
+            heartbeat = new Heartbeat(batch, new CompletableFuture<>());
+            inProgress.put(key, heartbeat);
+        }
+        var unused = heartbeat.due().thenCompose(due -> renewal.get()).whenComplete((status, failure) -> {
+            synchronized (this) {
+                inProgress.remove(key, heartbeat);
+            }
+            if (failure == null) {
+                heartbeat.result().complete(status);
+            } else {
+                heartbeat.result().completeExceptionally(failure);
+            }
+        });
+        if (full) {
+            heartbeat.due().complete(null);
+        }
+        return heartbeat.result();
+    }
+}
