@@ -10,7 +10,9 @@ import io.serviceregistry.node.http.RawPath;
 import io.serviceregistry.node.service.Caller;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.StringTokenizer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -25,14 +27,15 @@ record Call(Caller caller, RequestHeaders headers, Map<String, String> names, Qu
 
     private static final Pattern GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
 
-    static Call of(ServiceRequestContext ctx, String route) {
+    /** {@code places} are the segments of the route. */
+    static Call of(ServiceRequestContext ctx, List<String> places) {
         Caller caller = HttpCallers.ofGuest(ctx, null);
-        String[] places = route.split("/", -1);
-        String[] parts = RawPath.of(ctx.path()).split("/+", -1);
+        StringTokenizer parts = new StringTokenizer(RawPath.of(ctx.path()), "/");
         Map<String, String> names = new HashMap<>();
-        for (int i = 0; i < places.length; i++) {
-            if (places[i].startsWith(":")) {
-                names.put(places[i].substring(1), RawPath.name(parts[i]));
+        for (String place : places) {
+            String part = parts.nextToken();
+            if (place.startsWith(":")) {
+                names.put(place.substring(1), RawPath.name(part));
             }
         }
         return new Call(

@@ -2,9 +2,6 @@ package io.serviceregistry.node.eureka;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.serviceregistry.node.http.BackToBack;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpMethod;
@@ -15,6 +12,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.eureka.Question.Kind;
 import io.serviceregistry.node.http.AgeHeader;
+import io.serviceregistry.node.http.BackToBack;
 import io.serviceregistry.node.http.HttpRoutes;
 import io.serviceregistry.node.service.InvalidFieldException;
 import io.serviceregistry.node.service.UseCases;
@@ -22,6 +20,8 @@ import io.serviceregistry.node.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -197,10 +197,11 @@ final class EurekaRoutes implements HttpRoutes {
             String path,
             BiFunction<ServiceRequestContext, Call, CompletableFuture<HttpResponse>> answer) {
         for (String route : spellings(path)) {
+            List<String> places = List.of(route.substring(1).split("/", -1));
             server.route()
                     .methods(method)
                     .path(route)
-                    .build((ctx, request) -> HttpResponse.of(completedFuture(Call.of(ctx, route))
+                    .build((ctx, request) -> HttpResponse.of(completedFuture(Call.of(ctx, places))
                             .thenCompose(call -> answer.apply(ctx, call))
                             .exceptionally(failure -> Answers.failure(failure).toHttpResponse())));
         }

@@ -18,6 +18,22 @@ public final class HttpFlags implements FlagsProvider {
         return false;
     }
 
+    /** Paths contain instance ids, so most requests would miss these caches, and each miss starts an eviction on another thread. */
+    @Override
+    public String routeCacheSpec() {
+        return "off";
+    }
+
+    @Override
+    public String routeDecoratorCacheSpec() {
+        return "off";
+    }
+
+    @Override
+    public String parsedPathCacheSpec() {
+        return "off";
+    }
+
     /** What is measured is measured where it is known, under the names of this project. */
     @Override
     public MeterRegistry meterRegistry() {

@@ -30,10 +30,17 @@ public final class RawPath {
     /** The same path and query, in which the library refuses and changes nothing that may be a name. */
     static String guarded(String pathAndQuery) {
         int end = pathEnd(pathAndQuery);
-        String path = FORGED.matcher(withoutSlashAtEnd(pathAndQuery.substring(0, end)))
-                .replaceAll(REPLACEMENT_CHARACTER);
-        return DOT_BEFORE_DOT.matcher(path).replaceAll("$1" + MARK).replace(";", "%3B")
-                + GuestQuery.guarded(path, pathAndQuery.substring(end));
+        String path = withoutSlashAtEnd(pathAndQuery.substring(0, end));
+        return marked(path).replace(";", "%3B") + GuestQuery.guarded(path, pathAndQuery.substring(end));
+    }
+
+    private static String marked(String path) {
+        if (path.indexOf('%') < 0 && !path.contains("..")) {
+            return path;
+        }
+        return DOT_BEFORE_DOT
+                .matcher(FORGED.matcher(path).replaceAll(REPLACEMENT_CHARACTER))
+                .replaceAll("$1" + MARK);
     }
 
     private static String withoutSlashAtEnd(String path) {
@@ -41,7 +48,7 @@ public final class RawPath {
         while (end > 1 && path.charAt(end - 1) == '/') {
             end--;
         }
-        return KEEPS_SLASH.matcher(path).lookingAt() ? path : path.substring(0, end);
+        return end == path.length() || KEEPS_SLASH.matcher(path).lookingAt() ? path : path.substring(0, end);
     }
 
     /** The path of what was {@link #guarded}, as its caller wrote it: still encoded, without the query. */
