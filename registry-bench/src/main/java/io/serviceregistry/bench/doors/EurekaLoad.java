@@ -32,8 +32,10 @@ record EurekaLoad(Fleet fleet, Servers servers, ExecutorService threads) {
             "leaseInfo": {"renewalIntervalInSecs": 30, "durationInSecs": 600}, "lastDirtyTimestamp": %4$s,
             "metadata": {"management.port": "8080", "started": "%4$s"}}}""";
 
+    /** Also has each server encode the whole list once, which takes longer than a short warm-up. */
     void populate() {
         servers.populate(fleet.instances(), this::registration);
+        servers.sendToEach(EVERYTHING);
     }
 
     Figures measure(boolean deltas) throws InterruptedException, ExecutionException {

@@ -62,7 +62,7 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
 
     /** Sends so many registrations, as soon as every server takes the first; blocks, and fails if one does. */
     void populate(int instances, IntFunction<Request> registrations) {
-        IntStream.range(0, ports.size()).forEach(server -> insist(connect(server), registrations.apply(0)));
+        sendToEach(registrations.apply(0));
         List<CompletableFuture<?>> writers = IntStream.range(0, WRITERS)
                 .<CompletableFuture<?>>mapToObj(writer -> {
                     HttpConnection connection = connect(writer);
@@ -77,6 +77,11 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
         writers.forEach(CompletableFuture::join);
     }
 
+    /** Sends the request to each server until it succeeds; blocks. */
+    void sendToEach(Request request) {
+        IntStream.range(0, ports.size()).forEach(server -> insist(connect(server), request));
+    }
+
     private void insist(HttpConnection connection, Request request) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
@@ -85,7 +90,7 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
                 return;
             } catch (CompletionException e) {
                 if (System.nanoTime() - deadline > 0 || !processes.stream().allMatch(ServerProcess::isAlive)) {
-                    throw new IllegalStateException("the servers at " + ports + " take no registration", e);
+                    throw new IllegalStateException("the servers at " + ports + " fail " + request.path(), e);
                 }
                 LockSupport.parkNanos(LOOK_AGAIN_NANOS);
             }
