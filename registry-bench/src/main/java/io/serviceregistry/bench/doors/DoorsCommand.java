@@ -39,8 +39,7 @@ import picocli.CommandLine.Spec;
             "eureka: instances renew and clients fetch every 30 s. After '.ci/fleets/build eureka-server', one real Eureka "
                     + "server gets the same load at the same time. It has its defaults: no disk, and lists up to 30 s old.",
             "consul: each client follows one service of 100 instances by long polls.",
-            "On few cores a short run measures the optimizing compiler: warm up for minutes, or leave that compiler out "
-                    + "by JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1."
+            "On up to four cores all servers run with the C1 compiler only, as the packages do."
         })
 public final class DoorsCommand implements Callable<Integer> {
     static final String SETTINGS = "eureka: {enabled: true}\nconsul: {enabled: true}\n";
@@ -86,7 +85,7 @@ public final class DoorsCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     private final Path checkout = RunDirectory.checkout();
-    private final NodeJava java = NodeJava.ofCheckout(checkout);
+    private final NodeJava java = NodeJava.ofCheckout(checkout).asInALocalCluster();
 
     @Override
     public Integer call() throws InterruptedException, ExecutionException {
