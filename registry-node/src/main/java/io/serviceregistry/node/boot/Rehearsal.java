@@ -1,12 +1,18 @@
 package io.serviceregistry.node.boot;
 
+import io.grpc.StatusRuntimeException;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.HaltingFaultHandler;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.rpc.RehearsalCalls;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,7 +85,25 @@ final class Rehearsal {
         while (!node.isReady()) {
             LockSupport.parkNanos(READY_POLL.toNanos());
         }
-        RehearsalCalls.sendTo(config);
+        // Any response will do: an election may come between.
+        HttpURLConnection register = request(config, "/register");
+        register.setDoOutput(true);
+        register.getOutputStream().write("{\"service\":\"a\",\"address\":\"a:1\"}".getBytes(StandardCharsets.UTF_8));
+        register.getResponseCode();
+        for (String path : List.of("/readyz", "/v1/namespaces/default/services/a/instances")) {
+            request(config, path).getResponseCode();
+        }
+        try {
+            RehearsalCalls.sendTo(
+                    config.self().grpc().toString(), config.self().id().toString());
+        } catch (StatusRuntimeException e) {
+            System.err.println("Skipped the remaining gRPC calls: " + e.getStatus());
+        }
         return node;
+    }
+
+    private static HttpURLConnection request(NodeConfig config, String path) throws IOException {
+        URI uri = URI.create("http://" + config.self().http().orElseThrow() + path);
+        return (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
     }
 }

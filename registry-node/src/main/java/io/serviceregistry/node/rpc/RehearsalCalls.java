@@ -1,11 +1,9 @@
-package io.serviceregistry.node.boot;
+package io.serviceregistry.node.rpc;
 
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
-import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -18,43 +16,32 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 
-/** The calls of the {@link Rehearsal}: those that most nodes receive in their first seconds. A rejected call is not an error. */
-final class RehearsalCalls {
+/** The gRPC calls that most nodes receive in their first seconds. The rehearsal for the class archive sends them. */
+public final class RehearsalCalls {
     private static final String NAMESPACE = "default";
     private static final String SERVICE = "a";
 
     private RehearsalCalls() {}
 
-    static void sendTo(NodeConfig node) throws IOException {
-        HttpURLConnection register = request(node, "/register");
-        register.setDoOutput(true);
-        register.getOutputStream().write("{\"service\":\"a\",\"address\":\"a:1\"}".getBytes(StandardCharsets.UTF_8));
-        register.getResponseCode();
-        for (String path : List.of("/readyz", "/v1/namespaces/default/services/a/instances")) {
-            request(node, path).getResponseCode();
-        }
-        ManagedChannel channel = NettyChannelBuilder.forTarget(
-                        node.self().grpc().toString())
-                .proxyDetector(address -> null)
+    /**
+     * Registers, renews, discovers and deregisters an instance.
+     *
+     * @throws io.grpc.StatusRuntimeException if the node rejects a call
+     */
+    public static void sendTo(String address, String instanceId) {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(address)
+                .proxyDetector(target -> null)
                 .usePlaintext()
                 .build();
         try {
-            sendGrpc(channel, node.self().id().toString());
-        } catch (StatusRuntimeException e) {
-            System.err.println("Skipped the remaining calls, probably because of an election: " + e.getStatus());
+            send(channel, instanceId);
         } finally {
             channel.shutdownNow();
         }
     }
 
-    private static void sendGrpc(ManagedChannel channel, String instanceId) {
+    private static void send(ManagedChannel channel, String instanceId) {
         var registration = RegistrationServiceGrpc.newBlockingStub(channel);
         var discovery = DiscoveryServiceGrpc.newBlockingStub(channel);
         AdminServiceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
@@ -89,10 +76,5 @@ final class RehearsalCalls {
                 .build());
         registration.deregister(
                 DeregisterRequest.newBuilder().setKey(key).setLeaseId(lease).build());
-    }
-
-    private static HttpURLConnection request(NodeConfig node, String path) throws IOException {
-        URI uri = URI.create("http://" + node.self().http().orElseThrow() + path);
-        return (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
     }
 }
