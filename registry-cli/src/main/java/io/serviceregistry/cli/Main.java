@@ -7,9 +7,8 @@ import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.time.SystemClock;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,19 +16,21 @@ import org.jspecify.annotations.Nullable;
  * how the user called it, and whether a person looks.
  */
 public final class Main {
-    /** What it warns of, with a stack trace, a command says in a line, or has another node for. Kept, or it would be forgotten. */
-    private static final Logger GRPC = Logger.getLogger("io.grpc");
-
     private Main() {}
 
     /** Runs one command and exits as it ended. */
     public static void main(String[] args) {
-        System.exit(run(args));
+        int exitCode = run(args);
+        // Every other command has closed its client. An agent that exits for a restart leaves it open.
+        if (!List.of(args).contains("agent")) {
+            EventLoops.stop();
+        }
+        System.exit(exitCode);
     }
 
     /** Runs one command and returns its exit code. */
     static int run(String... args) {
-        GRPC.setLevel(Level.OFF);
+        Libraries.configure();
         Map<String, String> environment = environment();
         Surroundings surroundings = new Surroundings(
                 environment,
@@ -41,7 +42,7 @@ public final class Main {
                         Boolean.getBoolean("registryctl.error-tty"),
                         environment),
                 new SystemClock());
-        return RegistryCtl.commandLine(surroundings).execute(args);
+        return RegistryCtl.commandLine(surroundings, args).execute(args);
     }
 
     /** As the user has it: the script gives Java another locale where the user's has no UTF-8. */

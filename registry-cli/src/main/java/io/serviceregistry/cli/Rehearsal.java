@@ -1,12 +1,32 @@
 package io.serviceregistry.cli;
 
-/** Loads the classes that common commands need, for {@code bin/class-archive}. */
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Loads the classes that common commands need, for {@code bin/class-archive}. It writes only to the working directory. */
 final class Rehearsal {
+    private static final List<String> COMMANDS = List.of(
+            "discover a",
+            "discover a --output json",
+            "register a --id 1 --endpoint http://127.0.0.1:1 --ttl none",
+            "deregister a 1",
+            "agent --config agent.yaml --validate");
+
     private Rehearsal() {}
 
-    /** Exits with 0 when it is done. */
-    public static void main(String[] args) {
-        Main.run("--address", "127.0.0.1:1", "--timeout", "300ms", "discover", "nothing");
-        System.exit(0);
+    /** Exits with 0 if all commands succeed. */
+    public static void main(String[] args) throws IOException {
+        Libraries.configure();
+        Files.writeString(
+                Path.of("agent.yaml"), "services: [{service: a, endpoint: 'http://127.0.0.1:1', checks: [http: /]}]");
+        String options = "--timeout 1m --address 127.0.0.1:" + StubNode.start() + " ";
+        int exitCode = 0;
+        for (String command : COMMANDS) {
+            exitCode |= Main.run((options + command).split(" "));
+        }
+        EventLoops.stop();
+        System.exit(exitCode);
     }
 }

@@ -16,6 +16,8 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule onlyTheClientLibraryTalksToNodes = noClasses()
+            .that()
+            .doNotBelongToAnyOf(StubNode.class, EventLoops.class) // they serve the start and the exit, and call no node
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.serviceregistry.proto..", "io.serviceregistry.client.internal..")

@@ -41,87 +41,103 @@ public final class RegistryCtl extends CommandGroup {
 
     private RegistryCtl() {}
 
-    /** The whole program, ready to take a command line. */
-    public static CommandLine commandLine(Surroundings surroundings) {
+    /**
+     * Returns the program, ready to execute {@code args}. It has only the subcommand that they name, because picocli takes longer to
+     * inspect all commands than most of them take to run. Without {@code args} it has all subcommands, and executes any arguments.
+     */
+    public static CommandLine commandLine(Surroundings surroundings, String... args) {
         RegistryCtl root = new RegistryCtl();
         Session session = new Session(root.options, surroundings);
-        CommandLine cluster = new CommandLine(new ClusterCommand())
-                .addSubcommand(new ClusterUp(session))
-                .addSubcommand(new ClusterStatus(session))
-                .addSubcommand(new ClusterRollingRestart(session))
-                .addSubcommand(new ClusterMove(session))
-                .addSubcommand(new ClusterDown(session))
-                .addSubcommand(new ClusterNodeCommand.Kill(session))
-                .addSubcommand(new ClusterNodeCommand.Pause(session))
-                .addSubcommand(new ClusterNodeCommand.Resume(session))
-                .addSubcommand(new ClusterNodeCommand.Start(session));
-        CommandLine program = new CommandLine(root)
-                .addSubcommand(cluster)
-                .addSubcommand(new Register(session))
-                .addSubcommand(new Renew(session))
-                .addSubcommand(new Update(session))
-                .addSubcommand(new Deregister(session))
-                .addSubcommand(new AgentCommand(session))
-                .addSubcommand(new Discover(session))
-                .addSubcommand(new Watch(session))
-                .addSubcommand(new TemplateCommand(session))
-                .addSubcommand(new Services(session))
-                .addSubcommand(new Namespaces(session))
-                .addSubcommand(new ShowInstance(session))
-                .addSubcommand(new NodeStatuses(session))
-                .addSubcommand(new CommandLine(new OverrideCommand())
-                        .addSubcommand(new OverrideCommand.Set(session))
-                        .addSubcommand(new OverrideCommand.Clear(session))
-                        .addSubcommand(new OverrideCommand.ListAll(session)))
-                .addSubcommand(new Drain(session))
-                .addSubcommand(new Drain.Undo(session))
-                .addSubcommand(new CommandLine(new HoldCommand()).addSubcommand(new HoldCommand.Release(session)))
-                .addSubcommand(new CommandLine(new MembersCommand())
-                        .addSubcommand(new MembersCommand.ListAll(session))
-                        .addSubcommand(new MembersCommand.Add(session))
-                        .addSubcommand(new MembersCommand.Replace(session))
-                        .addSubcommand(new MembersCommand.Remove(session)))
-                .addSubcommand(new CommandLine(new BackupCommand())
-                        .addSubcommand(new BackupCommand.Save(session))
-                        .addSubcommand(new BackupCommand.Verify(session))
-                        .addSubcommand(new BackupCommand.Inspect(session))
-                        .addSubcommand(new BackupCommand.Salvage(session))
-                        .addSubcommand(new BackupCommand.Recover(session))
-                        .addSubcommand(new BackupCommand.Restore(session)))
-                .addSubcommand(new CommandLine(new CertsCommand())
-                        .addSubcommand(new CertsCommand.Init(session))
-                        .addSubcommand(new CertsCommand.Add(session))
-                        .addSubcommand(new CertsCommand.Client(session))
-                        .addSubcommand(new CertsCommand.RenewAll(session)))
-                .addSubcommand(new CommandLine(new TokenCommand())
-                        .addSubcommand(new TokenCommand.New(session))
-                        .addSubcommand(new TokenCommand.Create(session))
-                        .addSubcommand(new TokenCommand.ListAll(session))
-                        .addSubcommand(new TokenCommand.Revoke(session)))
-                .addSubcommand(new CommandLine(new GrantCommand())
-                        .addSubcommand(new GrantCommand.Set(session))
-                        .addSubcommand(new GrantCommand.ListAll(session))
-                        .addSubcommand(new GrantCommand.Revoke(session)))
-                .addSubcommand(new CommandLine(new AccessCommand())
-                        .addSubcommand(new AccessCommand.Check(session))
-                        .addSubcommand(new AccessCommand.Close(session))
-                        .addSubcommand(new AccessCommand.Open(session)))
-                .addSubcommand(new WhoAmI(session))
-                .addSubcommand(new History(session))
-                .addSubcommand(new TransferLeadership(session))
-                .addSubcommand(new Chaos(session))
-                .addSubcommand(new Completion(session))
-                .addSubcommand(new Help())
-                .registerConverter(Duration.class, new DurationConverter())
+        CommandLine program = new CommandLine(root);
+        Subcommand.neededFor(args, program, subcommands(session)).forEach(command -> command.addTo(program));
+        program.registerConverter(Duration.class, new DurationConverter())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false) // a tag or an argument of a COMMAND may begin with @
                 .setExecutionStrategy(RegistryCtl::runReadable)
                 .setParameterExceptionHandler(
-                        (thrown, args) -> session.fail(WrongCommandLine.report(thrown), thrown, wantsJson(args)))
+                        (thrown, given) -> session.fail(WrongCommandLine.report(thrown), thrown, wantsJson(given)))
                 .setExecutionExceptionHandler((thrown, commandLine, parsed) ->
                         session.fail(ErrorReport.of(thrown), thrown, session.isJson()));
         Examples.addTo(program);
         return program;
+    }
+
+    /** In the order of {@code --help}. */
+    private static List<Subcommand> subcommands(Session session) {
+        return List.of(
+                new Subcommand(
+                        new ClusterCommand(),
+                        new ClusterUp(session),
+                        new ClusterStatus(session),
+                        new ClusterRollingRestart(session),
+                        new ClusterMove(session),
+                        new ClusterDown(session),
+                        new ClusterNodeCommand.Kill(session),
+                        new ClusterNodeCommand.Pause(session),
+                        new ClusterNodeCommand.Resume(session),
+                        new ClusterNodeCommand.Start(session)),
+                new Subcommand(new Register(session)),
+                new Subcommand(new Renew(session)),
+                new Subcommand(new Update(session)),
+                new Subcommand(new Deregister(session)),
+                new Subcommand(new AgentCommand(session)),
+                new Subcommand(new Discover(session)),
+                new Subcommand(new Watch(session)),
+                new Subcommand(new TemplateCommand(session)),
+                new Subcommand(new Services(session)),
+                new Subcommand(new Namespaces(session)),
+                new Subcommand(new ShowInstance(session)),
+                new Subcommand(new NodeStatuses(session)),
+                new Subcommand(
+                        new OverrideCommand(),
+                        new OverrideCommand.Set(session),
+                        new OverrideCommand.Clear(session),
+                        new OverrideCommand.ListAll(session)),
+                new Subcommand(new Drain(session)),
+                new Subcommand(new Drain.Undo(session)),
+                new Subcommand(new HoldCommand(), new HoldCommand.Release(session)),
+                new Subcommand(
+                        new MembersCommand(),
+                        new MembersCommand.ListAll(session),
+                        new MembersCommand.Add(session),
+                        new MembersCommand.Replace(session),
+                        new MembersCommand.Remove(session)),
+                new Subcommand(
+                        new BackupCommand(),
+                        new BackupCommand.Save(session),
+                        new BackupCommand.Verify(session),
+                        new BackupCommand.Inspect(session),
+                        new BackupCommand.Salvage(session),
+                        new BackupCommand.Recover(session),
+                        new BackupCommand.Restore(session)),
+                new Subcommand(
+                        new CertsCommand(),
+                        new CertsCommand.Init(session),
+                        new CertsCommand.Add(session),
+                        new CertsCommand.Client(session),
+                        new CertsCommand.RenewAll(session)),
+                new Subcommand(
+                        new TokenCommand(),
+                        new TokenCommand.New(session),
+                        new TokenCommand.Create(session),
+                        new TokenCommand.ListAll(session),
+                        new TokenCommand.Revoke(session)),
+                new Subcommand(
+                        new GrantCommand(),
+                        new GrantCommand.Set(session),
+                        new GrantCommand.ListAll(session),
+                        new GrantCommand.Revoke(session)),
+                new Subcommand(
+                        new AccessCommand(),
+                        new AccessCommand.Check(session),
+                        new AccessCommand.Close(session),
+                        new AccessCommand.Open(session)),
+                new Subcommand(new WhoAmI(session)),
+                new Subcommand(new History(session)),
+                new Subcommand(new TransferLeadership(session)),
+                new Subcommand(new Chaos(session)),
+                new Subcommand(new Completion(session)),
+                new Subcommand(new Help()));
     }
 
     /** What Java could not read as UTF-8 has a mark in its place: nobody wants that in the registry or as the name of a file. */

@@ -173,7 +173,8 @@ class RegistryCtlTest {
             assertThat(run()).isEqualTo(2);
             assertThat(terminal.err()).contains("name a command of 'registryctl': cluster, register, renew,");
             assertThat(run("members")).isEqualTo(2);
-            assertThat(terminal.err()).contains("name a command of 'registryctl members': list, add, remove (see");
+            assertThat(terminal.err())
+                    .contains("name a command of 'registryctl members': list, add, replace, remove (see");
         }
 
         @Test
@@ -253,8 +254,22 @@ class RegistryCtlTest {
         assertThat(run("--version")).isZero();
     }
 
+    @Test
+    void onlyTheNamedCommandIsBuiltUnlessOthersMayBeListed() {
+        assertThat(built("--dir", "watch", "--verbose", "-o=json", "discover", "register"))
+                .containsExactly("discover");
+        for (String line : List.of("--help discover", "help discover", "completion", "discovr watch", "--dir")) {
+            assertThat(built(line.split(" "))).as(line).isEqualTo(built());
+        }
+    }
+
+    private List<String> built(String... args) {
+        return List.copyOf(
+                RegistryCtl.commandLine(surroundings(), args).getSubcommands().keySet());
+    }
+
     private int run(String... args) {
-        return RegistryCtl.commandLine(surroundings()).execute(args);
+        return RegistryCtl.commandLine(surroundings(), args).execute(args);
     }
 
     private Surroundings surroundings() {
