@@ -28,6 +28,7 @@ find_java() {
 list_jars() {
   local LC_ALL=C IFS=:
   jars=("$1"/*.jar)
+  # shellcheck disable=SC2034 # for the launchers
   class_path=${jars[*]}
 }
 
@@ -99,6 +100,8 @@ common_flags() {
   read_user_options
   # The counters for jps and jstat wake a thread 20 times a second. jcmd PID works without them.
   default -XX:-UsePerfData
+  # Netty's allocator events would load the Flight Recorder at every start.
+  default -Dio.netty.jfr.enabled=false
   # Java 24 and later warn at every start unless Netty may use both. On Java 17 the flag would only slow down the start.
   if ((java_release == 0 || java_release >= 22)); then
     flags+=(--enable-native-access=ALL-UNNAMED)
@@ -119,10 +122,10 @@ node_flags() {
     default -XX:+UseG1GC -XX:MaxGCPauseMillis=50 -XX:GCTimeRatio=3
     # Under load G1 would fill 60 % of the heap with short-lived objects, and all of that memory would stay resident.
     user_sets "$SETS_YOUNG_SIZE" || flags+=("-XX:MaxNewSize=$((processors < 2 ? 32 : processors > 8 ? 128 : 16 * processors))m")
-    # It would also double the heap whenever collections are frequent, as during the start.
-    internal_default Experimental -XX:G1ExpandByPercentOfAvailable=1
+    # It would also double the heap whenever collections are frequent, as during the start. Only the free ratios below size it.
+    internal_default Experimental -XX:G1ExpandByPercentOfAvailable=0
     # Return unused heap to the system after each marking cycle, and run one after five minutes without a collection.
-    user_sets "$SETS_FREE_RATIO" || flags+=(-XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40)
+    user_sets "$SETS_FREE_RATIO" || flags+=(-XX:MinHeapFreeRatio=35 -XX:MaxHeapFreeRatio=50)
     default -XX:G1PeriodicGCInterval=300000
   fi
 
@@ -138,6 +141,8 @@ node_flags() {
   user_sets '-XX:\+?ErrorFile' || default -XX:+ErrorFileToStderr
   # Otherwise the Netty shaded into Ratis caches direct memory for each of its threads.
   default -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false
+  # Both Nettys take direct memory in chunks of 1 MiB instead of 4: the first chunk of each arena is always resident.
+  default -Dio.netty.allocator.maxOrder=7 -Dorg.apache.ratis.thirdparty.io.netty.allocator.maxOrder=7
   # A member that restarts in a container may have a new address.
   default -Dsun.net.inetaddr.ttl=5 -Dsun.net.inetaddr.negative.ttl=1 -Dnetworkaddress.cache.ttl=5
   # glibc would create eight arenas for each processor, and each of them keeps the memory that was freed in it.
@@ -147,7 +152,7 @@ node_flags() {
 # Sets flags for registryctl, including the agent: short runs and a small heap need neither C2 nor a concurrent collector.
 registryctl_flags() {
   common_flags
-  user_sets "$SETS_INITIAL_HEAP" || flags+=(-Xms8m)
+  user_sets "$SETS_INITIAL_HEAP" || flags+=(-Xms16m)
   user_sets "$SETS_COLLECTOR" || flags+=(-XX:+UseSerialGC)
   user_sets "$SETS_COMPILER" || flags+=(-XX:TieredStopAtLevel=1)
 }
