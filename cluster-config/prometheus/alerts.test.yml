@@ -470,6 +470,28 @@ tests:
         eval_time: 4m
         exp_samples: []
 
+  - name: a node repairs its storage
+    interval: 1m
+    input_series:
+      - series: 'registry_storage_repairing{job="registry", instance="n1"}'
+        values: '1 1 1 1 0'
+      - series: 'registry_storage_repairs_total{job="registry", instance="n1", kind="log"}'
+        values: '1+0x4'
+      - series: 'registry_storage_repairs_total{job="registry", instance="n2", kind="torn_write"}'
+        values: '1+0x4'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryStorageRepairing"})
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryStorageRepairing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RegistryStorageDamaged"})
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{instance="n1"}', value: 1 }
+
   - name: a state is wrong
     interval: 15s
     input_series:

@@ -81,6 +81,21 @@ groups:
           summary: The disk of {{ $labels.instance }} is slow
           description: See "A disk is slow or fails" in docs/runbooks.md.
 
+      - alert: RegistryStorageRepairing
+        expr: registry_storage_repairing == 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has not finished repairing its log"
+          description: See "A node repairs its storage" in docs/runbooks.md.
+
+      - alert: RegistryStorageDamaged
+        expr: registry_storage_repairs_total{kind!="torn_write"} > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} found damaged files when it started"
+          description: Check its disk. See "A node repairs its storage" in docs/runbooks.md.
+
       - alert: RegistryCertificateExpires
         expr: registry_certificate_expires_seconds < 14 * 86400
         labels: { severity: warning }

@@ -53,7 +53,7 @@
  *       <td>VoteFileTest, DiskFaultClusterTest</td><td>-</td></tr>
  *   <tr><td>What can be read at the start counts as being on the disk</td><td>{@link StoredFiles}</td><td>StoredFilesTest</td><td>-</td></tr>
  *   <tr><td>A log that was cut short or has a gap is taken, or refused, without a reason</td>
- *       <td>{@link LogCheck}, {@link LogSegments}, {@link LowWaterMark}, {@link MarkRaiser}</td><td>LogCheckTest, LowWaterMarkTest</td>
+ *       <td>{@link StorageRecovery}, {@link LowWaterMark}, {@link AcknowledgedMark}, {@link VotingFence}</td><td>StorageRecoveryTest, LowWaterMarkTest</td>
  *       <td>-</td></tr>
  *   <tr><td>A file beside a snapshot decides whether there is one</td><td>{@link SnapshotDirectory}</td><td>SnapshotDirectoryTest</td>
  *       <td>-</td></tr>
