@@ -222,7 +222,11 @@ final class BackgroundSnapshots {
             try {
                 SnapshotFile.verify(file);
             } catch (NoSuchFileException e) {
-                LOG.debug("A newer snapshot has taken the place of {}", file);
+                if (!suspended && SnapshotDirectory.index(file) == durableIndex.get()) {
+                    faults.onDiskFailure("a snapshot is missing that another node needs", e);
+                } else {
+                    LOG.debug("A newer snapshot has taken the place of {}", file);
+                }
             } catch (IOException | RuntimeException e) {
                 faults.onDiskFailure("a snapshot is damaged that another node needs", e);
             }

@@ -73,13 +73,31 @@ class CatchUpAppender extends GrpcLogAppender {
         if (needsSnapshot || super.shouldInstallSnapshot() != null || stream.isCongested()) {
             return getHeartbeatWaitTimeMs() > 0 ? null : super.newAppendEntriesRequest(callId, true);
         }
-        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+        AppendEntriesRequestProto request = readEntries(callId, heartbeat);
         if (request == null || request.getEntriesCount() == 0) {
             return request;
         }
         AppendEntriesRequestProto batch = firstBatch(request);
         stream.sending(batch.getEntries(batch.getEntriesCount() - 1).getIndex(), batch.getSerializedSize());
         return batch;
+    }
+
+    /** Ratis would retry for ever if a segment is damaged. A purge, a truncation and an interrupt also fail a read, but harmlessly. */
+    private @Nullable AppendEntriesRequestProto readEntries(long callId, boolean heartbeat) throws RaftLogIOException {
+        long first = getFollower().getNextIndex();
+        try {
+            return super.newAppendEntriesRequest(callId, heartbeat);
+        } catch (RaftLogIOException e) {
+            boolean isStored = first >= getRaftLog().getStartIndex()
+                    && getServer().getInfo().isLeader();
+            if (isStored
+                    && isRunning()
+                    && !Thread.currentThread().isInterrupted()
+                    && getServer().getStateMachine() instanceof RatisStateMachine stateMachine) {
+                stateMachine.logUnreadable(e);
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -312,6 +312,11 @@ final class RatisStateMachine extends BaseStateMachine {
         faults.onFault(FaultKind.DISK_FAILED, "the Raft log cannot be written", cause);
     }
 
+    /** Ends the node, so that another one leads and the next start repairs the log. */
+    void logUnreadable(Throwable cause) {
+        faults.onFault(FaultKind.DISK_FAILED, "the Raft log cannot be read", cause);
+    }
+
     @Override
     public void close() {
         getLifeCycle().checkStateAndClose();

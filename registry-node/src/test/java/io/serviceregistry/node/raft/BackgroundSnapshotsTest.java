@@ -221,9 +221,22 @@ class BackgroundSnapshotsTest {
     void aSnapshotThatWasReplacedWhileItWasSentIsNoFault() throws IOException {
         apply(THRESHOLD);
         write();
+        Path older = files.resolve("snapshot.1_100");
+        apply(THRESHOLD);
+        write();
+        Files.delete(older);
+        snapshots.sending(older);
+        write();
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void theLossOfTheNewestSnapshotIsAFaultWhenAnotherNodeNeedsIt() throws IOException {
+        apply(THRESHOLD);
+        write();
         Files.delete(files.resolve("snapshot.1_100"));
         send();
-        assertThat(faults).isEmpty();
+        assertThat(faults).containsExactly(FaultKind.DISK_FAILED);
     }
 
     @Test

@@ -1,0 +1,54 @@
+package io.serviceregistry.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.serviceregistry.node.config.Member;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Ratis would try for ever to send entries that it cannot read. */
+class UnreadableLogClusterTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
+
+    @Test
+    void aLeaderExitsIfASegmentThatAFollowerNeedsIsDamaged(@TempDir Path directory) throws Exception {
+        RaftMembers members = new RaftMembers(directory, 2);
+        List<Member> alone = members.all().subList(0, 1);
+        RaftSettings settings = members.settings("n1", TIMEOUT, TIMEOUT.multipliedBy(2));
+        // Each term has its own segment.
+        try (RaftMember n1 = new RaftMember(settings, alone, List.of())) {
+            await().atMost(PATIENCE).until(n1::leads);
+        }
+        try (RaftMember n1 = new RaftMember(settings, alone, List.of());
+                RaftMember n2 = new RaftMember(
+                        members.settings("n2", TIMEOUT, TIMEOUT.multipliedBy(2)), List.of(), List.of())) {
+            await().atMost(PATIENCE).until(n1::leads);
+            Path current = settings.storageDir().resolve(RatisNode.groupUuid(settings.clusterId()) + "/current");
+            Snapshots.flip(LogSegments.in(current).get(0).file(), 100);
+            evictClosedSegments(n1.node().division().getRaftLog());
+
+            var unused = n1.node().changeVoters(alone, members.all());
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(n1.faults())
+                            .anySatisfy(fault -> assertThat(fault).contains("the Raft log cannot be read")));
+            assertThat(n2.faults()).isEmpty();
+        }
+    }
+
+    private static void evictClosedSegments(RaftLog log) throws ReflectiveOperationException {
+        Field field = log.getClass().getDeclaredField("cache");
+        field.setAccessible(true);
+        Method evict = field.getType().getDeclaredMethod("evictCache", long[].class, long.class, long.class);
+        evict.setAccessible(true);
+        evict.invoke(field.get(log), new long[0], Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+}
