@@ -71,6 +71,14 @@ disk:
   # The disk has failed when something has not been on it for this long: the node ends. At least 3 times slow-after.
   failed-after: 30s             # 2s..1h
 
+# Scheduled backups: see docs/backup.md.
+backup:
+  # A directory outside data-dir, preferably on another disk. Several nodes may share it. Empty: no scheduled backups.
+  dir: ""
+  interval: 1h  # 1s..30d
+  # How many of its own backups this node retains.
+  keep: 24      # 1..1000
+
 lease:
   # How often the renewals that arrived are written, and lapses looked for.
   tick: 50ms                    # 5ms..500ms

@@ -808,6 +808,42 @@ tests:
         exp_samples:
           - { labels: '{instance="n1"}', value: 1 }
 
+  - name: the backups of n1 fail, n2 never took one, and n3 is on schedule
+    interval: 1m
+    input_series:
+      - series: 'registry_backup_interval_seconds{job="registry", instance="n1"}'
+        values: '600+0x40'
+      - series: 'registry_backup_age_seconds{job="registry", instance="n1"}'
+        values: '0+60x40'
+      - series: 'registry_backup_failures_total{job="registry", instance="n1"}'
+        values: '0+0x9 1+1x30'
+      - series: 'registry_backup_interval_seconds{job="registry", instance="n2"}'
+        values: '600+0x40'
+      - series: 'registry_backup_age_seconds{job="registry", instance="n2"}'
+        values: 'Inf+0x40'
+      - series: 'registry_backup_interval_seconds{job="registry", instance="n3"}'
+        values: '600+0x40'
+      - series: 'registry_backup_age_seconds{job="registry", instance="n3"}'
+        values: '0+60x9 0+60x9 0+60x9 0+60x9'
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="RegistryBackupFailed"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RegistryBackupFailed"})
+        eval_time: 11m
+        exp_samples:
+          - { labels: '{instance="n1"}', value: 1 }
+      - expr: count by (instance, alertstate) (ALERTS{alertname="RegistryBackupOverdue"})
+        eval_time: 25m
+        exp_samples:
+          - { labels: '{instance="n1", alertstate="pending"}', value: 1 }
+          - { labels: '{instance="n2", alertstate="firing"}', value: 1 }
+      - expr: count by (instance, alertstate) (ALERTS{alertname="RegistryBackupOverdue"})
+        eval_time: 37m
+        exp_samples:
+          - { labels: '{instance="n1", alertstate="firing"}', value: 1 }
+          - { labels: '{instance="n2", alertstate="firing"}', value: 1 }
+
   - name: an upgrade is left half done
     interval: 15s
     input_series:

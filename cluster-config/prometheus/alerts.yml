@@ -218,6 +218,21 @@ groups:
           summary: The heap of {{ $labels.instance }} is full
           description: Raise -Xmx before the node ends with exit code 3.
 
+      - alert: RegistryBackupOverdue
+        expr: registry_backup_age_seconds > 2 * registry_backup_interval_seconds
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has no recent backup"
+          description: Check that the node is ready and that backup.dir responds. The node logs each failed attempt.
+
+      - alert: RegistryBackupFailed
+        expr: increase(registry_backup_failures_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A scheduled backup of {{ $labels.instance }} failed
+          description: The log of the node has the reason. Check the permissions and the free space of backup.dir.
+
       - alert: RegistryVersionsDiffer
         expr: count by (job) (count by (job, version) (registry_node_version)) > 1
         for: 1h

@@ -76,6 +76,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -362,6 +363,10 @@ public final class Node {
             member.exceptionally(failure -> null).join(); // Ratis must not be closed while it starts.
         }
         member.join();
+        if (config.backup().dir().isPresent()) {
+            new ScheduledBackups(config, roster, replica)
+                    .start(removal.membership(), Objects.requireNonNull(metrics), threads.scheduledBackups());
+        }
         LOG.info(
                 "Node {} of cluster {} listens: clients {}, HTTP {}, nodes {}, Raft {}",
                 config.node().id(),

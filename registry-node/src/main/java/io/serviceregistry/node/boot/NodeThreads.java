@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *     no room for
  * @param pages makes what scrapers ask for, one page at a time; refuses what it has no room for
  * @param backups each writes one backup, for as long as its caller reads; refuses a third
+ * @param scheduledBackups writes to {@code backup.dir}, which may hang; its thread starts only if that is set
  * @param certificates reads the files of TLS and of operators, which may lie on a volume that hangs
  * @param issuer fetches the keys of the issuer of JWTs
  * @param audit writes the audit log
@@ -51,6 +52,7 @@ record NodeThreads(
         ExecutorService requests,
         ExecutorService pages,
         ExecutorService backups,
+        ScheduledThreadPoolExecutor scheduledBackups,
         ScheduledThreadPoolExecutor certificates,
         ScheduledThreadPoolExecutor issuer,
         ScheduledThreadPoolExecutor audit,
@@ -84,6 +86,7 @@ record NodeThreads(
                 one(named(nodeId + "-requests"), MAX_WAITING_REQUESTS),
                 one(named(nodeId + "-pages"), MAX_WAITING_PAGES),
                 backups(named(nodeId + "-backup")),
+                scheduler(nodeId + "-scheduled-backup", faults),
                 scheduler(nodeId + "-certificates", faults),
                 scheduler(nodeId + "-issuer", faults),
                 scheduler(nodeId + "-audit", faults),
@@ -152,6 +155,7 @@ record NodeThreads(
         requests.shutdownNow();
         pages.shutdownNow();
         backups.shutdownNow();
+        scheduledBackups.shutdownNow();
         certificates.shutdownNow();
         issuer.shutdownNow();
         audit.shutdownNow();

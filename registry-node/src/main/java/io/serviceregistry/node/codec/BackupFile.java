@@ -97,6 +97,19 @@ public final class BackupFile {
         }
     }
 
+    /**
+     * Checks a backup's length and checksum. Unlike {@link #read}, it needs no memory for the state.
+     *
+     * @throws CorruptSnapshotException if the file is damaged
+     */
+    public static void verify(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            verify(channel);
+        } catch (CorruptSnapshotException e) {
+            throw e.within(file.toString());
+        }
+    }
+
     private static BackupHeader header(DataInputStream in, long atMost) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > atMost) {

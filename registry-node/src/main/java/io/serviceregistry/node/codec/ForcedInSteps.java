@@ -9,12 +9,12 @@ import java.io.OutputStream;
  * <p>Left to itself, a file system keeps all of it in memory until the file is forced at its end. The log is on the same disk,
  * and whoever forces it meanwhile waits behind everything.
  */
-final class ForcedInSteps extends OutputStream {
+public final class ForcedInSteps extends OutputStream {
     /** A disk of 100 MB/s takes a step in 20 ms. */
     static final int STEP_BYTES = 2 << 20;
 
     /** Makes what was written so far survive a loss of power. */
-    interface Forcing {
+    public interface Forcing {
         void force() throws IOException;
     }
 
@@ -23,7 +23,7 @@ final class ForcedInSteps extends OutputStream {
     private int unforced;
 
     /** Writes to {@code out}, which is not buffered, and forces the {@code file} behind it. */
-    ForcedInSteps(OutputStream out, Forcing file) {
+    public ForcedInSteps(OutputStream out, Forcing file) {
         this.out = out;
         this.file = file;
     }

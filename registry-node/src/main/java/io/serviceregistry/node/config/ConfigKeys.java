@@ -21,6 +21,7 @@ final class ConfigKeys {
     private static final Set<String> OPTIONAL = Set.of(
             BIND_HOST,
             SelfConfig.ZONE,
+            BackupConfig.DIR,
             ChecksConfig.ALLOW,
             TlsConfig.CERT,
             TlsConfig.KEY,
@@ -63,6 +64,9 @@ final class ConfigKeys {
         keys.put("raft.preserved-log-entries", "20000");
         keys.put("disk.slow-after", "1s");
         keys.put("disk.failed-after", "30s");
+        keys.put(BackupConfig.DIR, "");
+        keys.put(BackupConfig.INTERVAL, "1h");
+        keys.put(BackupConfig.KEEP, "24");
         keys.put("lease.tick", "50ms");
         keys.put("lease.grace", "5s");
         keys.put("requests.window", "10m");

@@ -93,6 +93,10 @@ final class ConfigValues {
         return directory;
     }
 
+    Optional<Path> findDirectory(String key) {
+        return text(key).isEmpty() ? Optional.empty() : Optional.of(path(key, "directory"));
+    }
+
     Optional<Path> findFile(String key) {
         if (text(key).contains("-----BEGIN")) { // it may be a secret, and is not shown
             throw new ConfigException(key, key + " has the text of a PEM file (expected: the name of the file)");

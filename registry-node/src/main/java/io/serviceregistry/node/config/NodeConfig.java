@@ -15,6 +15,7 @@ public record NodeConfig(
         MembershipConfig membership,
         RaftConfig raft,
         DiskConfig disk,
+        BackupConfig backup,
         LeaseConfig lease,
         RequestsConfig requests,
         StormConfig storm,

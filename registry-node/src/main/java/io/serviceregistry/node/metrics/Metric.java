@@ -60,6 +60,10 @@ public enum Metric {
     SNAPSHOT_DURATION(
             "registry.snapshot.duration", Kind.SECONDS, "How long the last snapshot took to be written; 0 before it"),
 
+    BACKUP_AGE("registry.backup.age", Kind.SECONDS, "Age of the last verified scheduled backup; infinite without one"),
+    BACKUP_INTERVAL("registry.backup.interval", Kind.SECONDS, "The configured time between scheduled backups"),
+    BACKUP_FAILURES(
+            "registry.backup.failures", Kind.COUNTER, "Failures to write a scheduled backup or delete an old one"),
     LANE_DEPTH("registry.lane.depth", Kind.GAUGE, "Writes that wait in a lane"),
     LANE_SHED("registry.lane.shed", Kind.COUNTER, "Writes that a lane refused because it was full"),
     ENTRIES_PROPOSED("registry.entries.proposed", Kind.COUNTER, "Entries that this node gave to the log as a leader"),

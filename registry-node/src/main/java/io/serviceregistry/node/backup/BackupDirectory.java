@@ -1,0 +1,122 @@
+package io.serviceregistry.node.backup;
+
+import io.serviceregistry.node.backup.BackupSeries.Entry;
+import io.serviceregistry.node.codec.BackupFile;
+import io.serviceregistry.node.codec.BackupOrigin;
+import io.serviceregistry.node.codec.ForcedInSteps;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The files of one {@link BackupSeries}, in a directory that other nodes may share. Used by one thread; every method blocks on the disk.
+ *
+ * @param dataDir the node's data directory
+ * @param reserveBytes the space that backups leave free for the Raft log, if they are on the file system of {@code dataDir}
+ */
+public record BackupDirectory(Path path, BackupSeries series, Path dataDir, long reserveBytes) {
+
+    /** Returns the backups of the series, newest first. */
+    List<Entry> list() throws IOException {
+        if (Files.notExists(path)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(path)) {
+            return files.flatMap(file -> series.parse(String.valueOf(file.getFileName())).stream())
+                    .filter(entry -> Files.isRegularFile(fileOf(entry), LinkOption.NOFOLLOW_LINKS))
+                    .sorted(Comparator.comparing(Entry::takenAt).reversed())
+                    .toList();
+        }
+    }
+
+    Path fileOf(Entry entry) {
+        return path.resolve(entry.fileName());
+    }
+
+    /**
+     * Writes a backup and reads it back. The file gets its final name only if it is complete, durable and verified.
+     *
+     * @param stillTrusted checked last; if it is false, the backup is discarded
+     * @return the new file
+     */
+    Path write(CatalogView view, BackupOrigin origin, BooleanSupplier stillTrusted) throws IOException {
+        if (!Files.isDirectory(path)) {
+            Files.createDirectories(path, permissions("rwx------"));
+        }
+        Path temporary = path.resolve(series.temporaryName());
+        Path target = path.resolve(series.fileName(
+                Instant.ofEpochMilli(origin.takenAtUnixMillis()),
+                view.image().logIndex(),
+                view.image().instances()));
+        Files.deleteIfExists(temporary); // left by a crash
+        try {
+            writeContent(temporary, view, origin);
+            BackupFile.verify(temporary);
+            if (!stillTrusted.getAsBoolean()) {
+                throw new IOException("this node's state differs from that of the majority");
+            }
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+        try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
+            directory.force(true);
+        }
+        return target;
+    }
+
+    private void writeContent(Path file, CatalogView view, BackupOrigin origin) throws IOException {
+        requireSpace(0);
+        try (FileChannel channel = FileChannel.open(
+                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions("rw-------"))) {
+            ForcedInSteps.Forcing step = () -> {
+                channel.force(true);
+                requireSpace(channel.size());
+            };
+            BackupFile.write(
+                    view, origin, new BufferedOutputStream(new ForcedInSteps(Channels.newOutputStream(channel), step)));
+            step.force();
+        }
+    }
+
+    /** A full data disk would stop the node. It needs space for the log, and for a snapshot about as large as the backup. */
+    private void requireSpace(long backupBytes) throws IOException {
+        long needed = reserveBytes + backupBytes;
+        if (sharesFileSystemWithData() && Files.getFileStore(path).getUsableSpace() < needed) {
+            throw new IOException("the file system also holds node.data-dir, and has less than the " + (needed >> 20)
+                    + " MiB free that the node needs");
+        }
+    }
+
+    private boolean sharesFileSystemWithData() throws IOException {
+        // Two bind mounts of one device are different file stores.
+        return supports("unix")
+                ? Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(dataDir, "unix:dev"))
+                : Files.getFileStore(path).equals(Files.getFileStore(dataDir));
+    }
+
+    private FileAttribute<?>[] permissions(String mode) {
+        return supports("posix")
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
+                : new FileAttribute<?>[0];
+    }
+
+    private boolean supports(String attributeView) {
+        return path.getFileSystem().supportedFileAttributeViews().contains(attributeView);
+    }
+}

@@ -1,0 +1,73 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.backup.BackupDirectory;
+import io.serviceregistry.node.backup.BackupSchedule;
+import io.serviceregistry.node.backup.BackupSeries;
+import io.serviceregistry.node.codec.BackupOrigin;
+import io.serviceregistry.node.config.Cluster;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.membership.Membership;
+import io.serviceregistry.node.metrics.Metric;
+import io.serviceregistry.node.metrics.NodeMetrics;
+import io.serviceregistry.node.replica.Replica;
+import io.serviceregistry.node.time.SystemClock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Connects a {@link BackupSchedule} to a node that has {@code backup.dir} set. */
+record ScheduledBackups(NodeConfig config, Cluster roster, Replica replica) implements BackupSchedule.Source {
+    private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Registers the metrics, and runs the schedule on {@code thread} until that is shut down. */
+    void start(Membership membership, NodeMetrics metrics, ScheduledExecutorService thread) {
+        BackupSeries series = new BackupSeries(
+                roster.id(), config.node().id(), membership.standing().record().founders());
+        // The log grows by raft.snapshot-size between snapshots, and is purged in whole segments.
+        long reserveBytes = config.raft().snapshotBytes() + 2 * config.raft().logSegmentBytes();
+        BackupDirectory directory = new BackupDirectory(
+                config.backup().dir().orElseThrow(), series, config.node().dataDir(), reserveBytes);
+        BackupSchedule schedule = new BackupSchedule(config.backup(), directory, this, new SystemClock());
+        metrics.gauge(Metric.BACKUP_AGE, schedule::ageSeconds);
+        metrics.gauge(Metric.BACKUP_INTERVAL, () -> config.backup().interval().toMillis() / 1e3);
+        metrics.counter(Metric.BACKUP_FAILURES, schedule::failures);
+        runAfter(Duration.ZERO, schedule, thread);
+    }
+
+    private static void runAfter(Duration delay, BackupSchedule schedule, ScheduledExecutorService thread) {
+        var unused = thread.schedule(
+                () -> runAfter(schedule.run(), schedule, thread), delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public Optional<CatalogView> currentView() {
+        try {
+            return Optional.of(replica.barrier().await(BARRIER_TIMEOUT).get());
+        } catch (ExecutionException e) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean isTrusted() {
+        return replica.state().judged().isTrusted();
+    }
+
+    @Override
+    public BackupOrigin origin(long wallMillis) {
+        return new BackupOrigin(
+                roster.id(),
+                config.node().id(),
+                Version.CURRENT,
+                wallMillis,
+                roster.members().stream()
+                        .map(member -> member.peer().toString())
+                        .toList());
+    }
+}
