@@ -12,7 +12,7 @@ public final class ContainerFaults {
     private static final String NETWORKS = "{{range $name, $network := .NetworkSettings.Networks}}{{$name}}\n{{end}}";
     private static final String LOSE = " INPUT ! -i lo -m statistic --mode random --probability 0.33 -j DROP";
     private static final String ENVIRONMENT = "{{range .Config.Env}}{{.}}\n{{end}}";
-    private static final String AUTO_REPLACE = "REGISTRY_CLUSTER_AUTO_REPLACE=true";
+    private static final String AUTO_REPLACE = "REGISTRY_MEMBERSHIP_AUTO_REPLACE=true";
     private static final int MIN_NODES_TO_HEAL = 3;
 
     private final Map<ComposeNode, NodeVolume> volumes = new HashMap<>();

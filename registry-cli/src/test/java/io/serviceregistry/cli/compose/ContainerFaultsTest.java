@@ -119,7 +119,9 @@ class ContainerFaultsTest {
         assertThat(own.whyNot(ContainerFault.DAMAGE, List.of(NODE, NODE)))
                 .get(STRING)
                 .contains("fewer than 3 nodes");
-        assertThat(own.whyNot(ContainerFault.WIPE, THREE)).get(STRING).contains("REGISTRY_CLUSTER_AUTO_REPLACE=true");
+        assertThat(own.whyNot(ContainerFault.WIPE, THREE))
+                .get(STRING)
+                .contains("REGISTRY_MEMBERSHIP_AUTO_REPLACE=true");
     }
 
     @Test
