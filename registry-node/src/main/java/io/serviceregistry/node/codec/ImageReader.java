@@ -1,6 +1,5 @@
 package io.serviceregistry.node.codec;
 
-import com.google.protobuf.Message;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.model.Deed;
 import io.serviceregistry.node.core.model.Instance;
@@ -30,7 +29,6 @@ import io.serviceregistry.proto.log.v1.SnapshotHeader;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -43,17 +41,18 @@ import org.pcollections.TreePMap;
 final class ImageReader {
     private final String expectedClusterId;
     private final SharedValues shared = new SharedValues();
-    private final TreeMap<ServiceKey, Service> services = new TreeMap<>();
+    private final AscendingEntries<ServiceKey, Service> services = new AscendingEntries<>();
     private final Map<Long, InstanceKey> keysByLease = new HashMap<>();
-    private final TreeMap<Long, Lease> leases = new TreeMap<>();
-    private final TreeMap<OverrideScope, StatusOverride> overrides = new TreeMap<>();
-    private final TreeMap<Long, Lapse> lapses = new TreeMap<>();
-    private final TreeMap<ServiceKey, Hold> holds = new TreeMap<>();
-    private final TreeMap<String, Client> clients = new TreeMap<>();
-    private final TreeMap<RememberedRequest.Key, RememberedRequest> requests = new TreeMap<>();
-    private final TreeMap<Long, ReplacedLease> replacedLeases = new TreeMap<>();
-    private final TreeMap<String, Grant> grants = new TreeMap<>();
-    private final TreeMap<Long, Deed> history = new TreeMap<>();
+    private final AscendingEntries<Long, Lease> leases = new AscendingEntries<>();
+    private final AscendingEntries<OverrideScope, StatusOverride> overrides = new AscendingEntries<>();
+    private final AscendingEntries<Long, Lapse> lapses = new AscendingEntries<>();
+    private final AscendingEntries<ServiceKey, Hold> holds = new AscendingEntries<>();
+    private final AscendingEntries<String, Client> clients = new AscendingEntries<>();
+    private final AscendingEntries<RememberedRequest.Key, RememberedRequest> requests = new AscendingEntries<>();
+    private final AscendingEntries<Long, ReplacedLease> replacedLeases = new AscendingEntries<>();
+    private final AscendingEntries<String, Grant> grants = new AscendingEntries<>();
+    private final AscendingEntries<Long, Deed> history = new AscendingEntries<>();
+    private final Map<String, String> clientIds = new HashMap<>();
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private @Nullable OpenService open;
     private long records;
@@ -122,30 +121,31 @@ final class ImageReader {
             case LEASE -> addLease(proto.getLease());
             case OVERRIDE -> {
                 StatusOverride override = RecordCodec.override(proto.getOverride());
-                put(overrides, override.scope(), override, proto);
+                overrides.append(override.scope(), override, proto);
             }
             case WIDE_OVERRIDE -> {
                 StatusOverride override = RecordCodec.override(proto.getWideOverride());
-                put(overrides, override.scope(), override, proto);
+                overrides.append(override.scope(), override, proto);
             }
             case LAPSE -> {
                 Lapse lapse = RecordCodec.lapse(proto.getLapse());
-                put(lapses, lapse.leaseId(), lapse, proto);
+                lapses.append(lapse.leaseId(), lapse, proto);
             }
             case HOLD -> {
                 Hold hold = RecordCodec.hold(proto.getHold());
-                put(holds, hold.service(), hold, proto);
+                holds.append(hold.service(), hold, proto);
             }
             case CLIENT -> {
                 Client client = RecordCodec.client(proto.getClient());
-                put(clients, client.id(), client, proto);
+                clients.append(client.id(), client, proto);
+                clientIds.put(client.id(), client.id());
             }
             case REQUEST -> addRequest(proto.getRequest());
             case REPLACED_LEASE -> addReplacedLease(proto.getReplacedLease());
             case AGREEMENT -> agreement = RecordCodec.agreement(proto.getAgreement());
             case ACCESS -> access = proto.getAccess();
-            case GRANT -> put(grants, proto.getGrant().getWho(), AccessCodec.grant(proto.getGrant()), proto);
-            case DEED -> put(history, proto.getDeed().getNumber(), AccessCodec.deed(proto.getDeed(), shared), proto);
+            case GRANT -> grants.append(proto.getGrant().getWho(), AccessCodec.grant(proto.getGrant()), proto);
+            case DEED -> history.append(proto.getDeed().getNumber(), AccessCodec.deed(proto.getDeed(), shared), proto);
             case END -> end(proto.getEnd());
             case RECORD_NOT_SET -> throw Fields.corrupt(proto, "record is missing");
         }
@@ -173,7 +173,7 @@ final class ImageReader {
             throw Fields.corrupt(proto, "its service is missing");
         }
         Instance instance = RecordCodec.instance(proto, open.key, shared);
-        put(open.instances, instance.key().instanceId(), instance, proto);
+        open.instances.append(instance.key().instanceId(), instance, proto);
         open.lapsed += instance.lapsed() ? 1 : 0;
         keysByLease.put(instance.leaseId(), instance.key());
     }
@@ -187,13 +187,13 @@ final class ImageReader {
         }
         TreePMap<String, Instance> instances = TreePMap.fromSortedMap(open.instances);
         Service service = new Service(open.key, instances, open.lapsed, open.modifiedRevision);
-        put(services, service.key(), service, ServiceRecord.getDefaultInstance());
+        services.append(service.key(), service, ServiceRecord.getDefaultInstance());
         open = null;
     }
 
     private void addLease(LeaseRecord proto) {
         Fields.require(proto.hasKey(), proto, "key");
-        put(leases, proto.getLeaseId(), RecordCodec.lease(proto, leaseKey(proto)), proto);
+        leases.append(proto.getLeaseId(), RecordCodec.lease(proto, leaseKey(proto)), proto);
     }
 
     /** The key of a lease: that of its instance, when they agree. */
@@ -208,13 +208,13 @@ final class ImageReader {
 
     private void addReplacedLease(ReplacedLeaseRecord proto) {
         ReplacedLease lease = RecordCodec.replacedLease(proto);
-        put(replacedLeases, lease.id(), lease, proto);
+        replacedLeases.append(lease.id(), lease, proto);
     }
 
     private void addRequest(RequestRecord proto) {
-        Client client = clients.get(proto.getClientId());
-        RememberedRequest request = RecordCodec.request(proto, client == null ? proto.getClientId() : client.id());
-        put(requests, request.key(), request, proto);
+        RememberedRequest request =
+                RecordCodec.request(proto, clientIds.getOrDefault(proto.getClientId(), proto.getClientId()));
+        requests.append(request.key(), request, proto);
     }
 
     private void end(SnapshotEnd proto) {
@@ -224,11 +224,6 @@ final class ImageReader {
                     proto, "records: " + Long.toUnsignedString(proto.getRecords()) + " (expected: " + records + ')');
         }
         ended = true;
-    }
-
-    private static <K extends Comparable<? super K>, V> void put(TreeMap<K, V> map, K key, V value, Message proto) {
-        Fields.requireAscending(map.isEmpty() ? null : map.lastKey(), key, proto, "key");
-        map.put(key, value);
     }
 
     /** The state, after the last record; what it derives from the records must be what its writer derived. */
@@ -263,7 +258,7 @@ final class ImageReader {
     private static final class OpenService {
         private final ServiceKey key;
         private final long modifiedRevision;
-        private final TreeMap<String, Instance> instances = new TreeMap<>();
+        private final AscendingEntries<String, Instance> instances = new AscendingEntries<>();
         private int lapsed;
 
         OpenService(ServiceKey key, long modifiedRevision) {

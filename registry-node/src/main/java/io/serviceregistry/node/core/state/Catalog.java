@@ -5,6 +5,7 @@ import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -31,11 +32,12 @@ final class Catalog {
         for (Service service : services.values()) {
             sum += fingerprint(service);
             instances += service.instances().size();
-            for (Instance instance : service.instances().values()) {
+            List<Instance> members = new ArrayList<>(service.instances().values());
+            for (Instance instance : members) {
                 sum += fingerprint(instance);
-                zones.moved(service.key(), null, instance);
-                places.moved(service.key(), null, instance);
             }
+            zones.addAll(service.key(), members);
+            places.addAll(service.key(), members);
         }
     }
 

@@ -33,11 +33,21 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
     }
 
     public static <V> IdMap<V> from(Map<Long, V> values) {
-        IdMap<V> map = empty();
+        Node root = null;
         for (Entry<Long, V> entry : values.entrySet()) {
-            map = map.plus(entry.getKey(), entry.getValue());
+            root = insert(root, entry.getKey(), entry.getValue());
         }
-        return map;
+        return new IdMap<>(root, values.size());
+    }
+
+    /** As {@link #with}, but changes the nodes in place. Only for a trie that no map refers to yet. */
+    private static @Nullable Node insert(@Nullable Node node, long id, Object value) {
+        if (node == null || !node.covers(id)) {
+            return with(node, id, value);
+        }
+        int digit = digit(id, node.shift);
+        node.slots[digit] = node.shift == 0 ? value : insert((Node) node.slots[digit], id, value);
+        return node;
     }
 
     @SuppressWarnings("unchecked") // leaves hold nothing else

@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.state;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.ServiceKey;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,6 +35,18 @@ final class Places {
         if (to != null) {
             add(to, service, 1, 0, 0);
         }
+    }
+
+    /** Adds the instances of a service, with one update for each zone. */
+    void addAll(ServiceKey service, List<Instance> instances) {
+        SortedMap<String, Integer> byZone = new TreeMap<>();
+        for (Instance instance : instances) {
+            String zone = zoneHeard(instance);
+            if (zone != null) {
+                byZone.merge(zone, 1, Integer::sum);
+            }
+        }
+        byZone.forEach((zone, living) -> add(zone, service, living, 0, 0));
     }
 
     /** A lapse counts from now on (1), or no more (-1). */

@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.state;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.ZoneKey;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -24,6 +25,13 @@ final class ZoneIndex {
             add(service, from, -1);
             add(service, to, 1);
         }
+    }
+
+    /** Adds the instances of a service, with one update for each zone. */
+    void addAll(ServiceKey service, List<Instance> instances) {
+        SortedMap<String, Integer> byZone = new TreeMap<>();
+        instances.forEach(instance -> byZone.merge(instance.spec().zone(), 1, Integer::sum));
+        byZone.forEach((zone, count) -> add(service, zone, count));
     }
 
     private void add(ServiceKey service, String zone, int more) {
