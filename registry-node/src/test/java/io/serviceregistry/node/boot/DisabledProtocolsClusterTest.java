@@ -2,7 +2,7 @@ package io.serviceregistry.node.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.rpc.GrpcServer;
+import io.serviceregistry.node.http.HttpServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -13,8 +13,9 @@ class DisabledProtocolsClusterTest {
     void aNodeLoadsNoClassOfADisabledProtocol(@TempDir Path directory) throws Exception {
         NodeCommand nodes = new NodeCommand(directory);
         Path loaded = directory.resolve("loaded");
-        ProcessBuilder command =
-                nodes.command(Main.class, "--config", nodes.config("data", "").toString());
+        Path config = Files.writeString(
+                directory.resolve("node.yaml"), new NodesInOneJvm(directory.resolve("data"), "test").yaml("n1"));
+        ProcessBuilder command = nodes.command(Main.class, "--config", config.toString());
         command.command().add(1, "-Xlog:class+load:file=" + loaded + ":none");
 
         Process node = command.redirectOutput(nodes.output().toFile()).start();
@@ -25,10 +26,9 @@ class DisabledProtocolsClusterTest {
         }
 
         assertThat(Files.readAllLines(loaded))
-                .anyMatch(line -> line.startsWith(GrpcServer.class.getName()))
-                .filteredOn(line -> line.matches(
-                        "(io.serviceregistry.node.(consul|eureka|dns)|com.nimbusds|com.linecorp.armeria.server)\\..*"))
-                .as("Consul, Eureka, DNS, JWT and HTTP are off")
+                .anyMatch(line -> line.startsWith(HttpServer.class.getName()))
+                .filteredOn(line -> line.matches("(io.serviceregistry.node.(consul|eureka|dns)|com.nimbusds)\\..*"))
+                .as("Consul, Eureka, DNS and JWT are off")
                 .isEmpty();
     }
 }
