@@ -118,8 +118,14 @@ public final class SnapshotFile {
      * @throws IOException when the file is not there or cannot be read
      */
     public static RegistryState readState(Path file, String expectedClusterId) throws IOException {
+        return readState(file, expectedClusterId, () -> {});
+    }
+
+    /** As {@link #readState(Path, String)}, and runs {@code onVerified} between verifying the file and building the state. */
+    public static RegistryState readState(Path file, String expectedClusterId, Runnable onVerified) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             verify(channel);
+            onVerified.run();
             long recordBytes = channel.size() - HEADER_BYTES - FOOTER_BYTES;
             InputStream records = Channels.newInputStream(channel.position(HEADER_BYTES));
             return ImageCodec.readState(new FirstBytes(records, recordBytes), expectedClusterId);

@@ -1,6 +1,5 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.codec.SnapshotFile;
 import io.serviceregistry.node.raft.LogSegments.Segment;
 import io.serviceregistry.node.raft.LowWaterMark.Mark;
 import java.io.IOException;
@@ -39,9 +38,10 @@ final class LogCheck {
      * @param committed the {@link LowWaterMark}
      * @param acknowledged the {@link AcknowledgedMark}
      */
-    static LogCheck of(Path group, long term, Mark committed, Mark acknowledged) throws IOException {
+    static LogCheck of(Path group, long term, Mark committed, Mark acknowledged, SnapshotPreload preload)
+            throws IOException {
         LogCheck check = new LogCheck();
-        check.readSnapshots(group.resolve("sm"));
+        check.readSnapshots(group.resolve("sm"), preload);
         check.readSegments(LogSegments.in(group.resolve("current")), term);
         // Entries of a later leader rightly replace acknowledged entries that were not committed.
         long acknowledgedIndex = check.end.getTerm() > acknowledged.term() ? -1 : acknowledged.index();
@@ -49,13 +49,13 @@ final class LogCheck {
         return check;
     }
 
-    private void readSnapshots(Path directory) throws IOException {
+    private void readSnapshots(Path directory, SnapshotPreload preload) throws IOException {
         List<Path> newestFirst = Files.isDirectory(directory) ? SnapshotDirectory.files(directory) : List.of();
         if (!newestFirst.isEmpty()) {
             formerEnd = SnapshotDirectory.position(newestFirst.get(0));
         }
         for (Path file : newestFirst) {
-            if (SnapshotFile.isIntact(file)) {
+            if (preload.isIntact(file)) {
                 snapshot = SnapshotDirectory.position(file);
                 end = snapshot;
                 return;

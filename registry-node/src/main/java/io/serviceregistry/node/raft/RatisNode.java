@@ -114,8 +114,8 @@ public final class RatisNode implements Electorate {
                 snapshotWriter,
                 surroundings.faults(),
                 this::purgeLog);
-        StorageRecovery recovered =
-                StorageRecovery.run(settings.storageDir(), settings.clusterId(), firstVoters.size());
+        StorageRecovery recovered = StorageRecovery.run(
+                settings.storageDir(), settings.clusterId(), firstVoters.size(), surroundings.preload());
         LowWaterMark lowWater = recovered.lowWater();
         this.fence = recovered.fence();
         this.repairs = recovered.repairs();

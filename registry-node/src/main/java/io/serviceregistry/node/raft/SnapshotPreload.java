@@ -36,24 +36,29 @@ public final class SnapshotPreload {
 
     private record Loaded(Identity identity, RegistryState state) {}
 
-    /** Null once it has been used: a state is mutable, and must not stay in memory after it is replaced. */
-    private final AtomicReference<@Nullable CompletableFuture<Optional<Loaded>>> pending;
+    private final CompletableFuture<Optional<Identity>> verified = new CompletableFuture<>();
 
-    private SnapshotPreload(@Nullable CompletableFuture<Optional<Loaded>> pending) {
-        this.pending = new AtomicReference<>(pending);
-    }
+    /** Null once it has been used: a state is mutable, and must not stay in memory after it is replaced. */
+    private final AtomicReference<@Nullable CompletableFuture<Optional<Loaded>>> pending = new AtomicReference<>();
+
+    private SnapshotPreload() {}
 
     /** Returns an instance that has preloaded nothing. */
     public static SnapshotPreload none() {
-        return new SnapshotPreload(null);
+        SnapshotPreload none = new SnapshotPreload();
+        none.verified.complete(Optional.empty());
+        return none;
     }
 
     /** Starts to read the newest snapshot below {@link RaftSettings#storageDir}, if there is one. */
     public static SnapshotPreload start(Path storageDir, String clusterId, Executor executor) {
-        return new SnapshotPreload(CompletableFuture.supplyAsync(() -> load(storageDir, clusterId), executor));
+        SnapshotPreload preload = new SnapshotPreload();
+        preload.pending.set(CompletableFuture.supplyAsync(() -> preload.load(storageDir, clusterId), executor)
+                .whenComplete((loaded, failure) -> preload.verified.complete(Optional.empty())));
+        return preload;
     }
 
-    private static Optional<Loaded> load(Path storageDir, String clusterId) {
+    private Optional<Loaded> load(Path storageDir, String clusterId) {
         Path directory = storageDir
                 .resolve(RatisNode.groupUuid(clusterId).toString())
                 .resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
@@ -63,11 +68,18 @@ public final class SnapshotPreload {
                 return Optional.empty();
             }
             Identity identity = Identity.of(files.get(0));
-            return Optional.of(new Loaded(identity, SnapshotFile.readState(identity.file(), clusterId)));
+            RegistryState state =
+                    SnapshotFile.readState(identity.file(), clusterId, () -> verified.complete(Optional.of(identity)));
+            return Optional.of(new Loaded(identity, state));
         } catch (IOException | RuntimeException e) {
             LOG.debug("Failed to preload a snapshot from {}", directory, e);
             return Optional.empty();
         }
+    }
+
+    /** As {@link SnapshotFile#isIntact}. Waits for the preload's checksum instead of computing the same one again. */
+    boolean isIntact(Path file) throws IOException {
+        return verified.join().equals(Optional.of(Identity.of(file))) || SnapshotFile.isIntact(file);
     }
 
     /** As {@link SnapshotFile#readState}. The first call waits for the preload. */

@@ -31,7 +31,7 @@ final class StorageRecovery {
     private final LowWaterMark lowWater;
     private final VotingFence fence;
 
-    private StorageRecovery(Path storageDir, Path group, int firstVoters) throws IOException {
+    private StorageRecovery(Path storageDir, Path group, int firstVoters, SnapshotPreload preload) throws IOException {
         this.group = group;
         this.repairs = new Repairs(storageDir.resolveSibling(""));
         SnapshotInstall.in(group).recover();
@@ -49,8 +49,8 @@ final class StorageRecovery {
 
         // Behind an existing fence the log is known to end before the marks.
         LogCheck log = fence.isActive()
-                ? LogCheck.of(group, term, Mark.NONE, Mark.NONE)
-                : LogCheck.of(group, term, committed.orElse(Mark.NONE), lastAcknowledged.orElse(Mark.NONE));
+                ? LogCheck.of(group, term, Mark.NONE, Mark.NONE, preload)
+                : LogCheck.of(group, term, committed.orElse(Mark.NONE), lastAcknowledged.orElse(Mark.NONE), preload);
         boolean isAlone = configuration.voters().orElse(firstVoters) == 1;
         if (isMarkLost && lastAcknowledged.isEmpty() && !fence.isActive()) {
             activateFence(VotingFence.afterTerm(term), lowWaterFile.getFileName() + " is damaged", isAlone);
@@ -77,9 +77,10 @@ final class StorageRecovery {
      * @param firstVoters the number of voters to assume if no membership is stored yet
      * @throws DamagedLogException if the node cannot start safely; its log and snapshots are unchanged then
      */
-    static StorageRecovery run(Path storageDir, String clusterId, int firstVoters) throws IOException {
+    static StorageRecovery run(Path storageDir, String clusterId, int firstVoters, SnapshotPreload preload)
+            throws IOException {
         return new StorageRecovery(
-                storageDir, storageDir.resolve(RatisNode.groupUuid(clusterId).toString()), firstVoters);
+                storageDir, storageDir.resolve(RatisNode.groupUuid(clusterId).toString()), firstVoters, preload);
     }
 
     /** Such a file is outside the Raft directory, so that it outlives the loss of that directory. */

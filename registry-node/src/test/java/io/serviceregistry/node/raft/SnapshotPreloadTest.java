@@ -33,6 +33,7 @@ class SnapshotPreloadTest {
         Snapshots.flip(newest, 300);
         Files.setLastModifiedTime(newest, modified);
 
+        assertThat(preload.isIntact(newest)).isTrue();
         assertThat(index(preload, newest)).isEqualTo(9);
         assertThatThrownBy(() -> index(preload, newest)).isInstanceOf(CorruptSnapshotException.class);
     }
@@ -60,6 +61,8 @@ class SnapshotPreloadTest {
         Path damaged = Snapshots.write(snapshots, 1, 9);
         Snapshots.flip(damaged, 300);
 
+        assertThat(preload().isIntact(damaged)).isFalse();
+        assertThat(preload().isIntact(older)).isTrue();
         assertThat(index(preload(), older)).isEqualTo(5);
         assertThatThrownBy(() -> index(preload(), damaged)).isInstanceOf(CorruptSnapshotException.class);
     }

@@ -92,7 +92,7 @@ class StorageRecoveryTest {
     }
 
     private LogCheck checkLaw(Mark acknowledged) throws IOException {
-        LogCheck check = LogCheck.of(group, 1, Mark.NONE, acknowledged);
+        LogCheck check = check(Mark.NONE, acknowledged);
         assertThat(check.losesEntries() || check.end().getIndex() == LAST).isTrue();
         if (check.formerEnd() != null) {
             assertThat(check.formerEnd()).isGreaterThanOrEqualTo(TermIndex.valueOf(1, LAST));
@@ -112,7 +112,7 @@ class StorageRecoveryTest {
 
                 boolean isFenced = recover(3).fence().isActive();
 
-                LogCheck after = LogCheck.of(group, 1, Mark.NONE, Mark.NONE);
+                LogCheck after = check(Mark.NONE, Mark.NONE);
                 assertThat(after.problems()).isEmpty();
                 assertThat(isFenced || after.end().getIndex() == LAST).isTrue();
                 for (Segment segment : LogSegments.in(group.resolve("current"))) {
@@ -161,12 +161,9 @@ class StorageRecoveryTest {
 
     @Test
     void aLaterLeaderMayHaveReplacedAcknowledgedEntries() throws IOException {
-        assertThat(LogCheck.of(group, 1, Mark.NONE, new Mark(0, LAST + 5)).losesEntries())
-                .isFalse();
-        assertThat(LogCheck.of(group, 1, Mark.NONE, new Mark(1, LAST + 5)).losesEntries())
-                .isTrue();
-        assertThat(LogCheck.of(group, 1, new Mark(0, LAST + 5), Mark.NONE).losesEntries())
-                .isTrue();
+        assertThat(check(Mark.NONE, new Mark(0, LAST + 5)).losesEntries()).isFalse();
+        assertThat(check(Mark.NONE, new Mark(1, LAST + 5)).losesEntries()).isTrue();
+        assertThat(check(new Mark(0, LAST + 5), Mark.NONE).losesEntries()).isTrue();
     }
 
     @Test
@@ -218,8 +215,13 @@ class StorageRecoveryTest {
                 .hasMessageContaining("has term 0, but this node was in term 1");
     }
 
+    private LogCheck check(Mark committed, Mark acknowledged) throws IOException {
+        return LogCheck.of(group, 1, committed, acknowledged, SnapshotPreload.none());
+    }
+
     private StorageRecovery recover(int voters) throws IOException {
-        return StorageRecovery.run(storage, Snapshots.CLUSTER, voters);
+        return StorageRecovery.run(
+                storage, Snapshots.CLUSTER, voters, SnapshotPreload.start(storage, Snapshots.CLUSTER, Runnable::run));
     }
 
     private Segment last() {
