@@ -55,7 +55,7 @@ raft:
   snapshot-size: 64MB           # 1MB..4GB, of log
   snapshot-interval: 10m        # 1s..24h
   # Also after so many commands: under load one entry holds hundreds, and the renewals of one tick are one command. Such a
-  # snapshot waits for 20 times as long as the previous one took to write, so that a large state is not written all the time.
+  # snapshot waits for 5 s, or 20 times as long as the previous one took to write: a large state is not written all the time.
   snapshot-commands: 10000      # 100..1000000000
   # The log is a sequence of files of this size. The entries of the newest three are cached on the heap.
   log-segment-size: 4MB         # 2MB..1GB

@@ -38,6 +38,9 @@ final class BackgroundSnapshots {
     /** Snapshots that are due by commands alone keep the writer busy for at most one part in this many. */
     static final int PAUSE_PER_WRITE_TIME = 20;
 
+    /** Also counts from the start, so that the replay of the log does not compete with writing a state that is already outdated. */
+    static final Duration LEAST_PAUSE = Duration.ofSeconds(5);
+
     private final RaftSettings settings;
     private final Clock clock;
     private final Executor writer;
@@ -136,7 +139,7 @@ final class BackgroundSnapshots {
                 || entriesSince.getPlain() >= settings.snapshotEntries()
                 || bytesSince >= settings.snapshotLogBytes()
                 || (commandsSince >= settings.snapshotCommands()
-                        && elapsedNanos >= PAUSE_PER_WRITE_TIME * writtenInNanos)
+                        && elapsedNanos >= Math.max(LEAST_PAUSE.toNanos(), PAUSE_PER_WRITE_TIME * writtenInNanos))
                 || elapsedNanos >= settings.snapshotInterval().toNanos();
     }
 

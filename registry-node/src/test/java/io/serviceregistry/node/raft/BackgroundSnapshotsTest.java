@@ -92,6 +92,7 @@ class BackgroundSnapshotsTest {
 
     @Test
     void fewEntriesWithManyCommandsMakeOneDue() {
+        clock.advance(BackgroundSnapshots.LEAST_PAUSE);
         applyBatch(COMMANDS - 1);
         assertThat(writer).isEmpty();
         applyBatch(1);
@@ -100,12 +101,20 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
+    void commandsThatAreReplayedAtTheStartMakeNoneDueYet() {
+        applyBatch(COMMANDS);
+        assertThat(writer).isEmpty();
+    }
+
+    @Test
     void commandsMakeNoneDueSoonAfterASlowWrite() {
+        clock.advance(BackgroundSnapshots.LEAST_PAUSE);
         applyBatch(COMMANDS);
         perClockReading = Duration.ofSeconds(1);
         write();
         perClockReading = Duration.ZERO;
 
+        clock.advance(BackgroundSnapshots.LEAST_PAUSE);
         applyBatch(100 * COMMANDS);
         assertThat(writer).isEmpty();
         clock.advance(Duration.ofSeconds(BackgroundSnapshots.PAUSE_PER_WRITE_TIME));

@@ -78,7 +78,10 @@ class LogSalvageTest {
         bytes[offsetOf(3)] ^= 1;
         Files.write(file, bytes);
         Files.writeString(current.resolve("raft-meta"), "term=1\nvotedFor=\n");
-        assertThat(StorageRecovery.run(storage, CLUSTER, 3).fence().isActive()).isTrue();
+        assertThat(StorageRecovery.run(storage, CLUSTER, 3, SnapshotPreload.none())
+                        .fence()
+                        .isActive())
+                .isTrue();
 
         assertThat(salvageUpTo(LAST).warnings()).anyMatch(line -> line.contains("a repair is unfinished"));
     }
