@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The message is a heartbeat as any other. It is sent once for each commit index, when the follower is known to hold the
  * entries: heartbeats have a stream of their own, and one that came before them would change nothing. One that is lost is
- * made up for by the next. While entries follow each other closely, {@link CommitNotices} leaves the index to the next entry.
+ * made up for by the next.
  *
  * <p>While entries are on their way a heartbeat says nothing: Ratis gives it no place in the log, and so no commit index ({@code
  * LogAppenderBase.newAppendEntriesRequest}, {@code ServerImplUtils.effectiveCommitIndex}). The entries that follow say it, or a
@@ -31,13 +31,10 @@ final class PromptCommitAppender extends CatchUpAppender {
     /** Ratis does not wake an appender when its follower has caught up with a commit index that others have made. */
     private static final long LOOK_MILLIS = 2;
 
-    private final CommitNotices notices = new CommitNotices();
-    private final Clock clock;
     private volatile long announced = -1;
 
     PromptCommitAppender(RaftServer.Division server, LeaderState leaderState, FollowerInfo follower, Clock clock) {
         super(server, leaderState, follower, clock);
-        this.clock = clock;
     }
 
     @Override
@@ -46,14 +43,9 @@ final class PromptCommitAppender extends CatchUpAppender {
         if (heartbeat && hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0) {
             return null;
         }
-        long nowNanos = clock.monotonicNanos();
-        AppendEntriesRequestProto request =
-                super.newAppendEntriesRequest(callId, heartbeat || (hasNews() && notices.isDue(nowNanos)));
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || hasNews());
         if (request == null) {
             return null;
-        }
-        if (request.getEntriesCount() > 0) {
-            notices.entriesSent(nowNanos);
         }
         AppendEntriesRequestProto limited = CommitIndexGuard.limit(request);
         announced = Math.max(announced, limited.getLeaderCommit());

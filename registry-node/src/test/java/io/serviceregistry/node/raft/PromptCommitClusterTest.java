@@ -56,22 +56,6 @@ class PromptCommitClusterTest {
     }
 
     @Test
-    void theLastOfManyConsecutiveWritesReachesTheFollowersToo() {
-        RaftMembers members = new RaftMembers(directory, 3);
-        try (RaftMember n3 = start(members, "n3", ELECTION_TIMEOUT);
-                RaftMember n2 = start(members, "n2", ELECTION_TIMEOUT);
-                RaftMember n1 = startLeader(members)) {
-            int writes = 3 * CommitNotices.MIN_STREAK;
-            for (int i = 1; i <= writes; i++) {
-                assertThat(n1.propose(Fixtures.register("payments/i" + i))).succeedsWithin(LESS_THAN_A_HEARTBEAT);
-            }
-
-            String last = "payments/i" + writes;
-            await().atMost(LESS_THAN_A_HEARTBEAT).until(() -> n2.knows(last) && n3.knows(last));
-        }
-    }
-
-    @Test
     void underLoadNoHeartbeatIsSentThatSaysNothing() {
         RaftMembers members = new RaftMembers(directory, 3);
         try (RaftMember n3 = start(members, "n3", ELECTION_TIMEOUT);
