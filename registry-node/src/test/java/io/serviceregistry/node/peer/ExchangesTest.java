@@ -20,9 +20,9 @@ import io.serviceregistry.node.replication.Peers.ForwardedCommand;
 import io.serviceregistry.node.replication.Peers.ForwardedOutcome;
 import io.serviceregistry.node.replication.Peers.ReadIndexAnswer;
 import io.serviceregistry.node.rpc.TestedDoor;
+import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import io.serviceregistry.node.testkit.Plaintext;
-import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.proto.peer.v1.PeerServiceGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -50,8 +50,10 @@ class ExchangesTest {
     private final List<ForwardedCommand> forwarded = new CopyOnWriteArrayList<>();
     private final List<Server> servers = new ArrayList<>();
     private volatile int port;
+
+    /** Its clock stands still: after {@link PeerLink#SILENT_FOR} without a response, the link would open further streams. */
     private final PeerGrpcClient client = new PeerGrpcClient(
-            "local", "n2", id -> Optional.of(TestedDoor.address("127.0.0.1", port)), Plaintext.TLS, new SystemClock());
+            "local", "n2", id -> Optional.of(TestedDoor.address("127.0.0.1", port)), Plaintext.TLS, new ManualClock());
 
     @AfterEach
     void close() {
