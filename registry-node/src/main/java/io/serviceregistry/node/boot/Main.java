@@ -64,10 +64,6 @@ public final class Main {
         // Both Nettys, ours and Ratis', would take a stack trace of every 128th buffer. Tests within one JVM still do.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         System.getProperties().putIfAbsent("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "disabled");
-        // gRPC allocates a chunk of direct memory for each event loop, resident from its first byte: 512 KiB instead of
-        // 2 MiB.
-        System.getProperties().putIfAbsent("io.netty.allocator.maxOrder", "6");
-        System.getProperties().putIfAbsent("org.apache.ratis.thirdparty.io.netty.allocator.maxOrder", "6");
         // Netty would initialize Flight Recorder with the first buffer, which takes 80 ms.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
     }
