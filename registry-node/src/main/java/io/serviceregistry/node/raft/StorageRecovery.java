@@ -47,10 +47,13 @@ final class StorageRecovery {
         requireTerm(term, committed.orElse(Mark.NONE));
         requireTerm(term, lastAcknowledged.orElse(Mark.NONE));
 
-        // Behind an existing fence the log is known to end before the marks.
-        LogCheck log = fence.isActive()
-                ? LogCheck.of(group, term, Mark.NONE, Mark.NONE, preload)
-                : LogCheck.of(group, term, committed.orElse(Mark.NONE), lastAcknowledged.orElse(Mark.NONE), preload);
+        // Behind a fence the log may end before the marks. But a repairing node also acknowledges entries beyond it.
+        LogCheck log = LogCheck.of(
+                group,
+                term,
+                fence.isActive() ? Mark.NONE : committed.orElse(Mark.NONE),
+                lastAcknowledged.filter(mark -> !fence.covers(mark)).orElse(Mark.NONE),
+                preload);
         boolean isAlone = configuration.voters().orElse(firstVoters) == 1;
         if (isMarkLost && lastAcknowledged.isEmpty() && !fence.isActive()) {
             activateFence(VotingFence.afterTerm(term), lowWaterFile.getFileName() + " is damaged", isAlone);

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.raft.LowWaterMark.Mark;
 import io.serviceregistry.node.storage.DamagedFileException;
 import io.serviceregistry.node.storage.RedundantFile;
 import io.serviceregistry.node.storage.Repairs;
@@ -58,6 +59,12 @@ final class VotingFence implements ServerInterceptor {
 
     boolean isActive() {
         return formerEnd != null;
+    }
+
+    /** Returns whether the fence is active, and denies every candidate whose log ends before the mark. */
+    boolean covers(Mark mark) {
+        TermIndex end = formerEnd;
+        return end != null && TermIndex.valueOf(mark.term(), mark.index()).compareTo(end) <= 0;
     }
 
     /** On return the fence survives a power cut. An active fence is never lowered. */

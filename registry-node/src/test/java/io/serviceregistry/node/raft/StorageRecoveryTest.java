@@ -160,6 +160,26 @@ class StorageRecoveryTest {
     }
 
     @Test
+    void theLossOfEntriesThatWereAcknowledgedDuringARepairRaisesTheFence() throws IOException {
+        recover(3).fence().activate(TermIndex.valueOf(1, LAST - 1));
+        Files.delete(last().file());
+
+        recover(3);
+
+        assertThat(data.resolve("raft.fence")).content().contains("term=2", "index=0");
+    }
+
+    @Test
+    void aRestartDuringARepairKeepsTheKnownEnd() throws IOException {
+        Snapshots.flip(segments.get(1).file(), 8 * 12);
+        recover(3);
+
+        assertThat(recover(3).repairs().count(Kind.LOG)).isZero();
+
+        assertThat(data.resolve("raft.fence")).content().contains("term=1", "index=" + LAST);
+    }
+
+    @Test
     void aLaterLeaderMayHaveReplacedAcknowledgedEntries() throws IOException {
         assertThat(check(Mark.NONE, new Mark(0, LAST + 5)).losesEntries()).isFalse();
         assertThat(check(Mark.NONE, new Mark(1, LAST + 5)).losesEntries()).isTrue();
