@@ -51,10 +51,13 @@ final class AcknowledgedMark implements ServerInterceptor {
         }
     }
 
-    /** Records that the log is durable up to {@code index}, and equal to that of the leader of {@code term}. */
+    /**
+     * Records that the log is durable up to {@code index}, and equal to that of the leader of {@code term}. Ignores a negative index:
+     * {@link UnforcedEntries} has withheld the acknowledgement, so the mark of an earlier term still applies.
+     */
     synchronized void raise(long term, long index) {
         Mark next = new Mark(term, index);
-        if (compare(next, mark) > 0) {
+        if (index >= 0 && compare(next, mark) > 0) {
             ByteBuffer record = LowWaterMark.record(next);
             mapped.put(nextCopy * LowWaterMark.COPY_BYTES, record, 0, record.remaining());
             mark = next;

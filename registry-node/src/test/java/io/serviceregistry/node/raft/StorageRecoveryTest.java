@@ -180,6 +180,15 @@ class StorageRecoveryTest {
     }
 
     @Test
+    void aWithheldAcknowledgementDoesNotHideTheLossOfEarlierEntries() throws IOException {
+        VoteFile.write(group.resolve("current"), 2, "n3");
+        recover(3).acknowledged().raise(2, -1);
+        Files.delete(last().file());
+
+        assertThat(recover(3).fence().isActive()).isTrue();
+    }
+
+    @Test
     void aLaterLeaderMayHaveReplacedAcknowledgedEntries() throws IOException {
         assertThat(check(Mark.NONE, new Mark(0, LAST + 5)).losesEntries()).isFalse();
         assertThat(check(Mark.NONE, new Mark(1, LAST + 5)).losesEntries()).isTrue();
