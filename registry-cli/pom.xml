@@ -25,6 +25,11 @@
       <groupId>io.serviceregistry</groupId>
       <artifactId>registry-client</artifactId>
     </dependency>
+    <!-- EventLoops stops the threads that gRPC shares. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-core</artifactId>
+    </dependency>
     <!-- For the agent: checks, its API and Docker, its files. The node has the same three. -->
     <dependency>
       <groupId>io.serviceregistry</groupId>
