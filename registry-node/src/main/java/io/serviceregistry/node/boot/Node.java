@@ -389,6 +389,7 @@ public final class Node {
     private void startMember() {
         try {
             raft.start();
+            directory.markLogCreated();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

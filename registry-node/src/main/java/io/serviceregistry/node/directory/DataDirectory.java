@@ -32,13 +32,16 @@ public final class DataDirectory implements AutoCloseable {
     private static final String FORMAT = "1";
 
     private static final Pattern OWN_FILE =
-            Pattern.compile("raft(\\..*)?|damaged|(node|membership|addresses)\\.properties(\\..*)?");
+            Pattern.compile("log\\.created|raft(\\..*)?|damaged|(node|membership|addresses)\\.properties(\\..*)?");
 
     /** There from the first step of a restore to its last. */
     private static final String UNFINISHED = "restore.unfinished";
 
     /** Holds the former data while a {@link Recovery} moves it. */
     static final String MOVING_ASIDE = "before-recovery.unfinished";
+
+    /** Outside of {@code raft*}: without it, a node that lost those files would vote as if it were at its first start. */
+    private static final String LOG_CREATED = "log.created";
 
     private final Path root;
     private final FileChannel lockChannel;
@@ -93,6 +96,12 @@ public final class DataDirectory implements AutoCloseable {
         }
         if (Files.exists(root.resolve(UNFINISHED))) {
             throw refused(root, "holds a restore that was cut off: restore or recover again");
+        }
+        if (Files.exists(root.resolve(LOG_CREATED)) && Files.notExists(root.resolve("raft"))) {
+            throw refused(
+                    root,
+                    "has lost its directory raft, with the node's log and vote. Move the whole data directory aside,"
+                            + " start this node, and run: registryctl members replace ID");
         }
     }
 
@@ -284,6 +293,14 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns what was repaired in the files outside {@link #raft}. */
     public Repairs repairs() {
         return repairs;
+    }
+
+    /** Records that {@link #raft} exists, so that the node does not start without it. */
+    public void markLogCreated() throws IOException {
+        if (Files.notExists(root.resolve(LOG_CREATED))) {
+            Files.createFile(root.resolve(LOG_CREATED));
+            force(root);
+        }
     }
 
     /** Where the log and the snapshots are. */

@@ -109,6 +109,16 @@ class StartRefusalClusterTest {
     }
 
     @Test
+    void aMemberThatHasLostItsRaftFiles() throws Exception {
+        try (DataDirectory data = DataDirectory.open(directory.resolve("data"), "test", "n1")) {
+            data.markLogCreated();
+        }
+
+        assertRefused(
+                start(config("data", "")), ExitCode.DATA_DIRECTORY, "has lost its directory raft", "members replace");
+    }
+
+    @Test
     void aLogWithoutAnOwner() throws Exception {
         Files.createDirectories(directory.resolve("data").resolve("raft"));
         assertRefused(start(config("data", "")), ExitCode.DATA_DIRECTORY, "node.properties");
