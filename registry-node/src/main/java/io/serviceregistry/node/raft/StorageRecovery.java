@@ -70,6 +70,9 @@ final class StorageRecovery {
             Files.deleteIfExists(lowWaterFile);
             repairs.record(Repairs.Kind.METADATA, "Recreated the damaged or missing file " + lowWaterFile);
         }
+        if (lastAcknowledged.isEmpty() && Files.exists(AcknowledgedMark.file(storageDir))) {
+            repairs.record(Repairs.Kind.METADATA, "Recreated the damaged file " + AcknowledgedMark.file(storageDir));
+        }
         this.lowWater = LowWaterMark.open(lowWaterFile);
         this.acknowledged = AcknowledgedMark.open(AcknowledgedMark.file(storageDir));
     }

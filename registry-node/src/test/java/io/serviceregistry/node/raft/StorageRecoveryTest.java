@@ -236,6 +236,18 @@ class StorageRecoveryTest {
     }
 
     @Test
+    void aDamagedMarkIsRecreatedAndCounted() throws IOException {
+        for (Path mark : List.of(RatisNode.lowWaterFile(storage), AcknowledgedMark.file(storage))) {
+            Files.write(mark, new byte[3]);
+
+            StorageRecovery recovered = recover(1);
+
+            assertThat(recovered.repairs().count(Kind.METADATA)).isOne();
+            assertThat(LowWaterMark.read(mark)).isPresent();
+        }
+    }
+
+    @Test
     void aNodeThatHasForgottenItsTermDoesNotStart() throws IOException {
         VoteFile.write(group.resolve("current"), 0, "");
 
