@@ -59,6 +59,9 @@ final class OfflineCommands {
                     System.in.transferTo(out);
                 }
                 restore(copy);
+            } catch (StartException e) {
+                String message = String.valueOf(e.getMessage()).replace(copy.toString(), "standard input");
+                throw new StartException(e.exitCode(), message, e);
             } finally {
                 Files.delete(copy);
             }

@@ -72,6 +72,9 @@ public final class Salvage {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new StartException(ExitCode.USAGE, file + " exists (expected: the name of a new file)");
         }
+        if (!Files.isDirectory(file.toAbsolutePath().resolveSibling(""))) {
+            throw new StartException(ExitCode.USAGE, file + " cannot be written: its directory does not exist");
+        }
         Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
         try {
             try {

@@ -201,9 +201,13 @@ public final class Failures {
 
     private static Failure notProposed(NotProposedException.Reason reason) {
         return switch (reason) {
-            // A node that turned out not to lead was the wrong one to ask; to a client it is all the same.
-            case NO_LEADER, NOT_LEADER ->
+            case NO_LEADER ->
                 new Failure(ErrorReason.ERROR_REASON_NO_LEADER, "no leader could be reached in time", Map.of());
+            case NOT_LEADER ->
+                new Failure(
+                        ErrorReason.ERROR_REASON_NO_LEADER,
+                        "this node is not the leader: send the request to the leader that its status names",
+                        Map.of());
             case OVERLOADED ->
                 new Failure(ErrorReason.ERROR_REASON_OVERLOADED, "a queue of this node is full", Map.of());
             case DEADLINE_PASSED ->
