@@ -30,9 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The DNS door: one port, by UDP and TCP. It has one thread of its own, so a flood of questions takes one processor at most. */
+/** The DNS server, on one port for UDP and TCP. It has a single dedicated thread, so a query flood uses at most one processor. */
 public final class DnsServer implements Door {
-    /** For the questions that come during a pause of the collector. Linux grants no more than net.core.rmem_max. */
+    /** Size of the UDP receive buffer, which holds queries during a GC pause. Linux caps it at net.core.rmem_max. */
     private static final int RECEIVE_BYTES = 4 << 20;
 
     private final Listener listener;
@@ -41,11 +41,11 @@ public final class DnsServer implements Door {
     private @Nullable EventLoopGroup thread;
 
     /**
-     * Does not listen yet.
+     * Creates a server that does not listen yet.
      *
-     * @param ownHost where others find this node
-     * @param queryIds for queries to the recursors; must be unpredictable
-     * @param background for work that grows with the catalog; may refuse
+     * @param ownHost the advertised host of this node
+     * @param queryIds generates the ids of queries to the recursors; must be unpredictable
+     * @param background runs work that grows with the catalog; may reject tasks
      */
     public DnsServer(
             Listener listener,
@@ -79,7 +79,7 @@ public final class DnsServer implements Door {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // a node that is embedded in Spring Boot 3 runs on its Netty 4.1
+    @SuppressWarnings("deprecation") // a node embedded in Spring Boot 3 runs on Netty 4.1
     public void start() throws PortInUseException, IOException {
         EventLoopGroup own = new NioEventLoopGroup(1, new DefaultThreadFactory("dns", true));
         thread = own;
@@ -102,7 +102,7 @@ public final class DnsServer implements Door {
                 }));
     }
 
-    /** Netty closes a socket for good after a read that found no memory. A bind that fails closes it too, and so is repeated. */
+    /** Rebinds the UDP socket if it closes, as Netty does after a read runs out of memory. A failed bind is retried the same way. */
     private void keepOpen(Channel socket, Bootstrap udp, EventLoopGroup own) {
         var unused = socket.closeFuture().addListener(closed -> {
             if (!own.isShuttingDown()) {

@@ -4,7 +4,7 @@ import io.serviceregistry.node.dns.Subject.Kind;
 import java.util.List;
 import java.util.Map;
 
-/** A domain that the door serves, and the grammar of the names within it. */
+/** A domain that the DNS server is authoritative for, with the grammar of the names in it. */
 final class Domain {
     private static final Map<String, Kind> WORDS =
             Map.of("service", Kind.TAG_AND_SERVICE, "node", Kind.NODE, "addr", Kind.ADDRESS);
@@ -23,12 +23,12 @@ final class Domain {
         return apex;
     }
 
-    /** SRV and NS point at names, so an address gets one that spells it. */
+    /** Returns a name for a host. SRV and NS records must point to names, so an IP address gets a synthetic name that encodes it. */
     Name nameOf(Host host) {
         return host.isAddress() ? addresses.child(host.text()) : Name.of(host.text());
     }
 
-    /** Of a name within it. */
+    /** Parses a name in this domain into the service, node or address that it refers to. */
     Subject subjectOf(Name name) {
         List<String> labels = name.labels();
         int end = labels.size() - apex.labels().size();
@@ -42,7 +42,7 @@ final class Domain {
         if (WORDS.containsKey(last) || last.startsWith("_")) {
             return subjectOf(labels, end);
         }
-        Subject here = subjectOf(labels, end); // the label may be the end of a tag
+        Subject here = subjectOf(labels, end); // the last label may be the end of a tag instead of a datacenter
         Subject elsewhere = subjectOf(labels, end - 1);
         if (elsewhere.kind() == Kind.ADDRESS) {
             return elsewhere;
@@ -50,7 +50,7 @@ final class Domain {
         return new Subject(here.kind(), here.name(), here.tag(), elsewhere.isRegistered());
     }
 
-    /** Reads the labels before {@code end}, which leaves out the domain and the datacenter. */
+    /** Parses the labels before {@code end}, which excludes the domain and the datacenter. */
     private static Subject subjectOf(List<String> labels, int end) {
         Kind kind = end == 0 ? Kind.NOTHING : WORDS.getOrDefault(labels.get(end - 1), Kind.NOTHING);
         String rest = String.join(".", labels.subList(0, kind == Kind.NOTHING ? end : end - 1));

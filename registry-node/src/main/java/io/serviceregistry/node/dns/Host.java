@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Where something is: at an address, or at a name that others resolve.
+ * An IP address or a host name, as the data of a DNS record.
  *
- * @param type A, AAAA, or CNAME for a name
- * @param text an address in hexadecimal digits, or the name
+ * @param type A or AAAA for an address, CNAME for a host name
+ * @param text the address in hexadecimal digits, or the host name
  */
 record Host(RecordType type, String text) {
     private static final Pattern DIGITS = Pattern.compile("[0-9a-f]{8}|[0-9a-f]{32}");
 
-    /** Resolves nothing. Empty for a name that DNS cannot carry. */
+    /** Parses an IP address or host name without resolving it. Returns empty if the name is not valid in DNS. */
     static Optional<Host> of(String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         if (address != null) {
@@ -34,7 +34,7 @@ record Host(RecordType type, String text) {
         return type != RecordType.CNAME;
     }
 
-    /** What a record of its type holds. */
+    /** Writes the host as the RDATA of a record of its type. */
     void writeTo(ByteBuffer out) {
         if (isAddress()) {
             out.put(HexFormat.of().parseHex(text));

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
  * thread, where its futures complete.
  */
 final class HostResolver {
-    /** A longer chain is taken for a loop. */
+    /** Maximum length of a CNAME chain. A longer chain is treated as a loop. */
     private static final int MAX_ALIASES = 12;
 
-    /** Each costs a lookup. With more, an SRV response has no addresses for them, and the client resolves the one that it picks. */
+    /** Maximum number of host names to resolve for an SRV response. With more, none is resolved, and the client resolves its choice. */
     private static final int MAX_SRV_HOSTS = 8;
 
     private final Zone zone;
@@ -34,8 +34,8 @@ final class HostResolver {
     }
 
     /**
-     * Returns the chain of records behind each host name that a response needs; a chain stops where a name does not resolve. The result is
-     * empty if the response must be SERVFAIL: the chain is a loop, or this node cannot know a name in it.
+     * Returns the CNAME chain of each host name that a response needs; a chain stops at a name that does not resolve. Returns empty if the
+     * response must be SERVFAIL: the chain is a loop, or this node cannot determine whether a name in it exists.
      */
     CompletableFuture<Optional<Map<Host, List<HostRecord>>>> resolve(
             InetAddress sender, RecordType type, Records records) {
@@ -52,7 +52,7 @@ final class HostResolver {
                 .thenApply(found -> found.map(chain -> Map.of(alias, chain)));
     }
 
-    /** Additional records are optional, so a failure only leaves them out. */
+    /** Resolves the targets of SRV records. Additional records are optional, so a failure only omits them. */
     private CompletableFuture<Map<Host, List<HostRecord>>> resolveTargets(InetAddress sender, List<Host> names) {
         Map<Host, List<HostRecord>> chains = new HashMap<>();
         return CompletableFuture.allOf(names.stream()
@@ -72,7 +72,7 @@ final class HostResolver {
             this.type = type;
         }
 
-        /** {@code received} are the records of the last upstream response. They never count for a name in the node's domains. */
+        /** Follows a CNAME. {@code received} holds the records of the last upstream response, which are ignored for the node's domains. */
         CompletableFuture<Optional<List<HostRecord>>> follow(
                 Host alias, Map<Name, List<HostRecord>> received, int aliasesLeft) {
             if (aliasesLeft == 0) {
@@ -83,7 +83,7 @@ final class HostResolver {
             if (domain != null) {
                 return lookup.find(sender, domain.subjectOf(name)).thenCompose(found -> after(found, aliasesLeft));
             }
-            if (!received.isEmpty()) { // a resolver returns all of the chain that exists
+            if (!received.isEmpty()) { // a recursive resolver returns the whole chain at once
                 return after(received.getOrDefault(name, List.of()), received, aliasesLeft);
             }
             return upstream.exchange(Question.recursive(name, type))

@@ -15,17 +15,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of a service that DNS lists. Queries wait while it is updated, so an update decodes and hashes only the instances that
- * have changed. The records of a tag are built when they are first requested. Confined to the door's thread.
+ * The DNS records of one service, updated incrementally. Queries wait during an update, so it decodes and hashes only the instances that
+ * have changed. The records of a tag are built on first use. Confined to the DNS thread.
  */
 final class ListedService {
     private static final String ANY_TAG = "";
 
-    /** A host, or a port of a host, shared by the instances that have it. */
+    /** A reference-counted host, or host and port, shared by the instances that have it. */
     private static final class Address {
         int instances;
 
-        /** The last build of records that included it. */
+        /** Number of the last record build that included this address, used for deduplication. */
         long build;
 
         boolean isFirstIn(long currentBuild) {
@@ -35,7 +35,7 @@ final class ListedService {
         }
     }
 
-    /** What is listed of an instance; the tags are in lower case. */
+    /** The DNS data of a listed instance. The tags are in lower case. */
     private record Listed(Target target, Address host, Address port, List<String> tags) {}
 
     /** {@code listed} is null if the instance is unhealthy or has no usable endpoint. */
@@ -63,7 +63,7 @@ final class ListedService {
         this.config = config;
     }
 
-    /** Merges the entries with the current instances; both are in the order of their ids. */
+    /** Updates the entries to the service's current instances by merging the two lists, which are both sorted by instance id. */
     void update(ServiceView current) {
         if (service != null && service.isMadeOfTheSameAs(current)) {
             return;
@@ -84,12 +84,12 @@ final class ListedService {
         service = current;
     }
 
-    /** Returns the number of its instances and their tags. */
+    /** Returns the number of instances plus the number of their tags, as the weight of this service in the cache. */
     int size() {
         return size;
     }
 
-    /** Returns the records of a tag in lower case, or of all instances for the empty tag. */
+    /** Returns the records for a lower-case tag, or for all instances if the tag is empty. */
     Optional<Records> find(String tag) {
         return Optional.ofNullable(records.computeIfAbsent(tag, first -> {
             List<Listed> instances = tag.equals(ANY_TAG) ? listed() : byTag().getOrDefault(tag, List.of());
@@ -172,7 +172,7 @@ final class ListedService {
         return byTag;
     }
 
-    /** Lists each host once, and each of its ports once. Weights that are too large for SRV keep their proportions. */
+    /** Builds the records, with each host and each host-port pair once. Weights that are too large for SRV are scaled down. */
     private Records build(List<Listed> instances) {
         int heaviest = 0;
         for (Listed listed : instances) {
@@ -194,7 +194,7 @@ final class ListedService {
         return new Records(targets, byType);
     }
 
-    /** By the checks, since the status of a held instance is LAPSED whatever they say. */
+    /** Returns true if DNS lists the instance. Reads the check results, because under self-preservation the status is always LAPSED. */
     private boolean isListed(InstanceView instance) {
         return instance.answersAsHealthy()
                 && (!config.onlyPassing()

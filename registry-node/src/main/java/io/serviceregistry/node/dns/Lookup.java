@@ -15,25 +15,26 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * Finds what a name has, through the gate. What this node's view has is answered at once, however old. That something is not registered is
- * said only by a linearizable view: resolvers keep NXDOMAIN and proxies act on it, while SERVFAIL sends both to the next node.
+ * Looks up the records of a DNS name in the catalog, subject to admission control. Records in the local view are returned immediately,
+ * however stale. NXDOMAIN requires a linearizable read, because resolvers cache it and proxies act on it, whereas SERVFAIL makes both try
+ * the next node.
  *
- * <p>Confined to the door's thread, where its futures complete as well.
+ * <p>Confined to the DNS thread, where its futures complete.
  */
 final class Lookup {
-    /** Questions that wait for the leader. Beyond them only what the view has is answered. */
+    /** Maximum number of queries that wait for a linearizable read. Beyond it, names that are not in the local view get SERVFAIL. */
     static final int MAX_WAITING = 2_000;
 
-    /** Resolvers ask again after a second or more. */
+    /** Timeout of a lookup. Resolvers retry after a second or more. */
     private static final Duration BUDGET = Duration.ofSeconds(1);
 
-    /** A node confirms its view every second. */
+    /** Age above which the local view counts as stale. A node normally confirms its view with the leader every second. */
     private static final long STALE_MILLIS = 5_000;
 
     /**
-     * What there is to say.
+     * The result of a DNS lookup.
      *
-     * @param logIndex of the view that says so
+     * @param logIndex the log index of the view that was read
      */
     record Finding(ResponseCode code, Records records, long logIndex, boolean stale) {
         static Finding refusal(ResponseCode code) {
@@ -59,14 +60,14 @@ final class Lookup {
         this.thread = thread;
     }
 
-    /** For the view and the rights in it: how the service is spelled is not known yet. */
+    /** Returns a query for the whole namespace, used only to get a view and its permissions. The service's letter case is not known yet. */
     private static InstancesQuery query(String namespace, ReadOptions read) {
         return new InstancesQuery(namespace, Optional.empty(), Discovery.Filter.HEALTHY, "", read);
     }
 
-    /** Fails as the gate and reads do. */
+    /** Looks up a name. The future fails if admission control rejects the query or the read fails. */
     CompletableFuture<Finding> find(InetAddress sender, Subject subject) {
-        // This node knows nothing about other datacenters, so it must not deny their names.
+        // This node has no data about other datacenters, so it must not return NXDOMAIN for their names.
         return findHere(sender, subject)
                 .thenApply(finding -> subject.remoteIfAbsent() && finding.code() != ResponseCode.NOERROR
                         ? Finding.refusal(ResponseCode.SERVFAIL)
@@ -74,7 +75,7 @@ final class Lookup {
     }
 
     private CompletableFuture<Finding> findHere(InetAddress sender, Subject subject) {
-        // The sender of a datagram may be forged, and must not spend the budget which that address has at other doors.
+        // A UDP source address can be spoofed, so DNS must not use up that address's rate limit for the other APIs.
         Caller caller = new Caller("dns:" + sender.getHostAddress(), BUDGET, Credentials.NONE);
         return view(caller, local).thenCompose(from -> {
             Finding finding = findIn(from, subject);

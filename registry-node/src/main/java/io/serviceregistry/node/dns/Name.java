@@ -5,17 +5,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A domain name. A character of a label is a byte on the wire. */
+/** A domain name. Each character of a label is one byte on the wire. */
 record Name(List<String> labels) {
-    /** RFC 1035, 2.3.4. */
+    /** Size limits of a label and of a name (RFC 1035, 2.3.4). */
     static final int MAX_LABEL_BYTES = 63;
 
     static final int MAX_BYTES = 255;
 
-    /** The two bits that make a length the first byte of a pointer. */
+    /** The two high bits that mark a length byte as the start of a compression pointer. */
     static final int POINTER = 0xC0;
 
-    /** With or without the last dot. */
+    /** Parses a dotted name, with or without the trailing dot. */
     static Name of(String text) {
         return new Name(List.of((text.endsWith(".") ? text.substring(0, text.length() - 1) : text).split("\\.", -1)));
     }
@@ -25,7 +25,7 @@ record Name(List<String> labels) {
                 && labels.stream().allMatch(label -> !label.isEmpty() && label.length() <= MAX_LABEL_BYTES);
     }
 
-    /** Its length on the wire. */
+    /** Returns the encoded length of the name in bytes. */
     int bytes() {
         int bytes = 1;
         for (String label : labels) {

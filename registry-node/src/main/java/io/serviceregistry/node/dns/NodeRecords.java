@@ -21,16 +21,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of Consul's nodes, whose instances have ids of the form {@code NODE/ID}. A node is at the address that it is named after,
- * or else at the node address of its oldest living instance that has the permission for the name (see {@link NodeClaims}). If none was
- * registered through the Consul API, it is at the host of the oldest other one.
+ * Resolves Consul node names, which come from instance ids of the form {@code NODE/ID}. A node that is named after an IP address resolves
+ * to it. Otherwise it resolves to the node address of its oldest live instance with permission for the name (see {@link NodeClaims}), or,
+ * if none was registered through the Consul API, to the host of the oldest other instance.
  *
- * <p>The catalog has no order by node, so an index says where to look, and the view of the question says what is there. The index is made
- * on another thread, for all questions that it has failed meanwhile; where nobody asks for nodes there is none. Confined to the door's
- * thread.
+ * <p>The catalog is not ordered by node, so an index supplies candidate instances, which are then read from the query's view. The index is
+ * rebuilt in the background, once for all queries that missed it, and only if nodes are queried. Confined to the DNS thread.
  */
 final class NodeRecords {
-    /** Before an index is made: questions cause four walks of the catalog a second at most. */
+    /** Delay before the index is rebuilt, which limits queries to causing four catalog scans per second. */
     static final Duration GATHER = Duration.ofMillis(250);
 
     private record Index(
@@ -49,7 +48,7 @@ final class NodeRecords {
         this.background = background;
     }
 
-    /** Empty says nothing until {@link #catchUp} has completed for this view. */
+    /** Returns the records of a node. An empty result is conclusive only after {@link #catchUp} has completed for this view. */
     Optional<Records> find(ReadView from, String node) {
         return index.byNode().containsKey(node)
                 ? index.found().get(from, node, any -> findHost(from, node).map(Records::of))
@@ -80,7 +79,7 @@ final class NodeRecords {
                         .or(() -> Target.of(spec).map(Target::host)));
     }
 
-    /** Other protocols accept any id, so the permission for the name is checked here. */
+    /** Returns the host of the oldest instance from another API. Those accept any id, so the permission for the name is checked here. */
     private Optional<Host> claimedById(ReadView from, String node, List<InstanceSpec> instances) {
         boolean open = from.rights().open();
         if (!open) {
@@ -96,7 +95,7 @@ final class NodeRecords {
                 .map(Target::host);
     }
 
-    /** Completes on the door's thread, once the index is as new as a view. */
+    /** Returns a future that completes on the DNS thread once the index is at least as new as the view. */
     CompletableFuture<Void> catchUp(ReadView from) {
         if (index.revision() >= from.state().revision()) {
             return CompletableFuture.completedFuture(null);

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A message of a client, as far as it could be read (RFC 1035, 4.1; RFC 6891). It is read in one pass, and no pointer is followed: the
- * only name that matters is the first, which has nothing to point at.
+ * A DNS query, parsed as far as it is valid (RFC 1035, 4.1; RFC 6891). It is parsed in one pass without following compression pointers:
+ * only the first name is needed, and that has nothing earlier to point to.
  */
 final class Question {
     static final int HEADER_BYTES = 12;
@@ -20,10 +20,10 @@ final class Question {
 
     private static final int RECURSION_DESIRED = 0x0100;
 
-    /** The longest name with every usual option, padded, takes less than half. */
+    /** Maximum size of a query in bytes. The longest name with all common options and padding needs less than half of it. */
     static final int MAX_BYTES = 2_048;
 
-    /** What every client takes by UDP. */
+    /** UDP payload size in bytes that every DNS client accepts. */
     private static final int PLAIN_BYTES = 512;
 
     private final ByteBuffer in;
@@ -39,7 +39,7 @@ final class Question {
         this.in = ByteBuffer.wrap(message);
     }
 
-    /** Empty for what gets no answer: less than a header, or an answer, which two servers would send to and fro for ever. */
+    /** Parses a message. Returns empty if it must be dropped: it is shorter than a header, or is a response, which could cause a loop. */
     static Optional<Question> read(byte[] message) {
         Question question = new Question(message);
         if (message.length < HEADER_BYTES || (question.flags() & RESPONSE) != 0) {
@@ -53,7 +53,7 @@ final class Question {
         return Optional.of(question);
     }
 
-    /** Returns a query of this node's own, for a recursive resolver. */
+    /** Returns a query that this node sends to a recursive resolver. */
     static Question recursive(Name name, RecordType type) {
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + name.bytes() + 2 * Short.BYTES);
         out.putShort(2, (short) RECURSION_DESIRED).putShort(4, (short) 1).position(HEADER_BYTES);
@@ -78,12 +78,12 @@ final class Question {
         return in.getChar(2);
     }
 
-    /** NOERROR when it is to be looked up. */
+    /** Returns NOERROR if the query is valid and supported, or else the error code to respond with. */
     ResponseCode verdict() {
         return (flags() & OPCODE) == 0 ? verdict : ResponseCode.NOTIMP;
     }
 
-    /** In lower case. */
+    /** Returns the queried name in lower case. */
     Name name() {
         return name;
     }
@@ -92,7 +92,7 @@ final class Question {
         return type;
     }
 
-    /** Name, type and class as they came; nothing when they could not be read. */
+    /** Returns the question section (name, type and class) exactly as received, or an empty buffer if it could not be parsed. */
     ByteBuffer echo() {
         return in.slice(HEADER_BYTES, echoBytes);
     }
@@ -101,7 +101,7 @@ final class Question {
         return edns;
     }
 
-    /** The longest datagram that the client takes. */
+    /** Returns the maximum UDP response size that the client accepts, in bytes. */
     int udpBytes() {
         return udpBytes;
     }
@@ -143,7 +143,7 @@ final class Question {
         return true;
     }
 
-    /** All but OPT are passed over, and so are its options. */
+    /** Reads the EDNS fields of an OPT record, and skips its options and any other record. Returns false if the record is malformed. */
     private boolean readRecord() {
         int length = nextByte();
         boolean ofRoot = length == 0;

@@ -2,7 +2,7 @@ package io.serviceregistry.node.dns;
 
 import java.util.List;
 
-/** The types of records and questions that the door tells apart. */
+/** The DNS record and query types that the server distinguishes. */
 enum RecordType {
     A(1),
     NS(2),

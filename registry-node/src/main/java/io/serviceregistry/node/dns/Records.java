@@ -3,7 +3,7 @@ package io.serviceregistry.node.dns;
 import java.util.List;
 import java.util.Map;
 
-/** All that one name has. */
+/** All DNS records of one name: its SRV targets, and its hosts by record type. */
 record Records(List<Target> targets, Map<RecordType, List<Host>> hosts) {
     static final Records NONE = new Records(List.of(), Map.of());
 

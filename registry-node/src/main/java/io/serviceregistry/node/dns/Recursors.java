@@ -37,13 +37,13 @@ import org.slf4j.LoggerFactory;
 final class Recursors implements Upstream {
     private static final Logger LOG = LoggerFactory.getLogger(Recursors.class);
 
-    /** Each holds a socket. The limit also ends a loop through a resolver that forwards back to this node. */
+    /** Maximum number of pending upstream queries, each of which holds a socket. Also breaks a forwarding loop back to this node. */
     static final int MAX_PENDING = 256;
 
-    /** Per attempt, as in Consul. */
+    /** Timeout of one attempt to query a recursor, as in Consul. */
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** A datagram that fills the buffer may have been cut, and counts as truncated. */
+    /** Size of the receive buffer. A datagram that fills it may have been cut off, and counts as truncated. */
     private static final int DATAGRAM_BYTES = 4_096;
 
     private final List<InetSocketAddress> servers;
@@ -53,7 +53,7 @@ final class Recursors implements Upstream {
     private int pending;
     private boolean hasWarned;
 
-    /** The server that responded last, so that one that is down does not delay every query. */
+    /** Index of the recursor that responded last. It is tried first, so that one that is down does not delay every query. */
     private int preferred;
 
     Recursors(List<InetSocketAddress> servers, EventLoopGroup thread, Random ids, Duration timeout) {

@@ -6,17 +6,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An answer being written (RFC 1035, 4.1). A record that does not fit is left out whole, together with its additional record, and the
- * answer over UDP says that it was truncated. Over TCP it is a subset without that flag, which resolvers would treat as a failure. Records are added in the order of their sections.
+ * Encodes a DNS response (RFC 1035, 4.1). A record that does not fit is omitted together with its additional record. Over UDP the response
+ * then has the TC flag. Over TCP it is a subset without that flag, which resolvers would treat as a failure. Records must be added in the
+ * order of their sections.
  */
 final class Reply {
-    /** What the length before a message of TCP can say. */
+    /** Maximum size of a DNS message in bytes, limited by the 16-bit length prefix over TCP. */
     static final int MAX_BYTES = 0xFFFF;
 
-    /** An A record behind a pointer. */
+    /** Size in bytes of the smallest record: an A record with a compressed name. */
     private static final int LEAST_RECORD_BYTES = 16;
 
-    /** More records never fit into a message. */
+    /** Upper bound on the number of records in a DNS message. */
     static final int MAX_RECORDS = MAX_BYTES / LEAST_RECORD_BYTES + 1;
 
     static final int TRUNCATED = 0x0200;
@@ -26,15 +27,15 @@ final class Reply {
     private static final int AUTHORITATIVE = 0x0400;
     private static final int RECURSION_AVAILABLE = 0x0080;
 
-    /** With the bits "recursion desired" and "checking disabled". */
+    /** The header bits that are copied from the query: the opcode, "recursion desired" and "checking disabled". */
     private static final int ECHOED = Question.OPCODE | 0x0110;
 
     private static final short PRIORITY = 1;
 
-    /** Refresh, retry and expiry, which an SOA must have though no secondary reads them. */
+    /** The refresh, retry and expire times of the SOA record. They are mandatory, although no secondary server reads them. */
     private static final List<Integer> SOA_SECONDS = List.of(3_600, 600, 86_400);
 
-    /** Where one reply after the other is written; each part has room for the record that is one too many. */
+    /** Buffers that are reused for consecutive responses. Each has spare capacity for the record that exceeds the size limit. */
     record Buffers(ByteBuffer message, ByteBuffer additional) {
         Buffers() {
             this(ByteBuffer.allocate(2 * MAX_BYTES), ByteBuffer.allocate(MAX_BYTES));
@@ -52,7 +53,7 @@ final class Reply {
     private int additionals;
     private boolean truncated;
 
-    /** The offset of the name that the next host record belongs to: the question's, or the target of the last CNAME. */
+    /** Offset of the owner name of the next host record: the queried name, or the target of the last CNAME. */
     private int owner = Question.HEADER_BYTES;
 
     Reply(Question question, boolean datagram, DnsConfig config, Buffers buffers) {
@@ -65,7 +66,7 @@ final class Reply {
         this.additional = buffers.additional().clear();
     }
 
-    /** So many records never fit. */
+    /** Returns a number of records that is certain to exceed the size limit of this response. */
     int tooMany() {
         return room / LEAST_RECORD_BYTES + 1;
     }
@@ -78,13 +79,13 @@ final class Reply {
         return answers == 0 && !truncated;
     }
 
-    /** Returns true if a response that another server has written can be sent as it is. Otherwise this one is marked as truncated. */
+    /** Returns true if an upstream response fits the client's size limit. Otherwise marks this response as truncated. */
     boolean canRelay(byte[] response) {
         truncated = response.length > room + (question.hasEdns() ? OPT_BYTES : 0);
         return !truncated;
     }
 
-    /** Adds the next record of a chain. */
+    /** Adds the next record of a CNAME chain to the answer section. */
     void host(HostRecord record) {
         Host host = record.host();
         answers += add(owner, host.type(), record.ttlSeconds(), () -> {
@@ -95,7 +96,7 @@ final class Reply {
         });
     }
 
-    /** Adds the chain behind a host name to the additional section, if all of it fits. */
+    /** Adds the CNAME chain of a host name to the additional section, if all of it fits. */
     void additional(Host start, List<HostRecord> chain) {
         int before = additional.position();
         Name name = Name.of(start.text());
@@ -127,7 +128,7 @@ final class Reply {
         answers += add(Question.HEADER_BYTES, RecordType.NS, ttlSeconds(), () -> nameWithAddress(server, domain));
     }
 
-    /** As the answer where it was asked for; else as the authority that says how long to remember that there is none (RFC 2308). */
+    /** Adds the SOA record: as the answer if it was queried, or else to the authority section for negative caching (RFC 2308). */
     void startOfAuthority(Host server, Domain domain, long logIndex) {
         int apex =
                 Question.HEADER_BYTES + question.name().bytes() - domain.apex().bytes();
@@ -149,7 +150,7 @@ final class Reply {
         out.put(additional.flip());
         if (question.hasEdns()) {
             out.put((byte) 0).putShort(RecordType.OPT.number()).putShort((short) config.maxUdpBytes());
-            out.putInt((code.number() >> 4) << 24).putShort((short) 0); // the code's upper bits, version 0, no options
+            out.putInt((code.number() >> 4) << 24).putShort((short) 0); // extended RCODE, version 0, no options
             additionals++;
         }
         int flags = Question.RESPONSE
@@ -164,7 +165,7 @@ final class Reply {
         return Arrays.copyOf(out.array(), out.limit());
     }
 
-    /** The name is never compressed (RFC 2782). Its address follows each time, since HAProxy uses up one for each SRV record. */
+    /** Writes the name of a host uncompressed (RFC 2782), and adds its address each time: HAProxy consumes one per SRV record. */
     private void nameWithAddress(Host host, Domain domain) {
         int offset = out.position();
         Name name = domain.nameOf(host);
@@ -179,7 +180,7 @@ final class Reply {
         }
     }
 
-    /** Of the name at an offset; 1 if it fits, else 0. */
+    /** Adds a record whose owner name is at the given offset. Returns 1 if it fits, or else 0. */
     private int add(int ownerOffset, RecordType type, int ttl, Runnable data) {
         if (truncated) {
             return 0;

@@ -17,7 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns a message into its answer, and counts it. Confined to the door's thread, where its futures complete as well. */
+/** Produces the response to each DNS query and records its metrics. Confined to the DNS thread, where its futures complete. */
 final class Responder implements MessageHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
     private static final String INTERNAL = "INTERNAL";

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.dns;
 
-/** What an answer says of its question, by the names that {@code dig} prints. */
+/** The DNS response codes (RCODE), with the names that {@code dig} prints. */
 enum ResponseCode {
     NOERROR(0),
     FORMERR(1),
@@ -16,7 +16,7 @@ enum ResponseCode {
         this.number = number;
     }
 
-    /** True when it speaks of the name, and not of the question or the server. */
+    /** Returns true if the code is a statement about the queried name, rather than an error of the query or the server. */
     boolean isAuthoritative() {
         return this == NOERROR || this == NXDOMAIN;
     }

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The records of services. They are kept until the service changes, so a question costs what its answer holds, however large the service.
- * Confined to the door's thread.
+ * Caches the DNS records of each service until the service changes, so that the cost of a query depends on the size of its response rather
+ * than of the service. Confined to the DNS thread.
  */
 final class ServiceRecords {
-    /** Instances and tags of the kept services, twice the default size of a registry; the service asked for least recently goes. */
+    /** Maximum number of cached instances and tags, twice the default registry size. The least recently used service is evicted. */
     private static final int MAX_KEPT = 200_000;
 
     private final DnsConfig config;
@@ -28,7 +28,7 @@ final class ServiceRecords {
         this.config = config;
     }
 
-    /** Empty without a healthy instance that the caller may see. */
+    /** Returns the records for a service name, or empty if it has no healthy instance that the caller may see. */
     Optional<Records> find(ReadView from, Subject subject) {
         ServiceKey chosen = null;
         String tag = "";
@@ -42,7 +42,7 @@ final class ServiceRecords {
         return chosen == null ? Optional.empty() : listed(from.view(), chosen).find(tag);
     }
 
-    /** True when the caller may not know whether there is such a service. */
+    /** Returns true if the caller lacks the permission to learn whether the service exists. */
     boolean isHidden(ReadView from, Subject subject) {
         return readings(subject).stream()
                 .map(this::key)
@@ -50,7 +50,7 @@ final class ServiceRecords {
                         from.rights().show(key) || Spellings.find(from, key).isPresent());
     }
 
-    /** The longest name of a service first. */
+    /** Returns the ways to split the name into a tag and a service, with the longest service name first. */
     private static List<Subject> readings(Subject subject) {
         List<Subject> readings = new ArrayList<>(List.of(subject));
         if (subject.kind() == Subject.Kind.TAG_AND_SERVICE) {

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds a service whatever its letter case. The sorted names of the catalog serve as a trie, so there is no index to keep.
+ * Finds a service by name, ignoring case. The sorted names of the catalog serve as a trie, so no index is needed.
  *
- * <p>Of {@code orders} and {@code Orders} the lower case wins. They are never merged: the right to register one is no right to the
- * other's calls. Nor does the spelling of a question count, which resolvers choose at random.
+ * <p>If both {@code orders} and {@code Orders} exist, lower case wins. They are never merged, because permission to register one must not
+ * attract the other's traffic. The case of the query is ignored, because resolvers randomize it.
  */
 final class Spellings {
-    /** Four times what the longest name needs; reached only where hundreds of names differ in nothing but case. */
+    /** Maximum number of search steps, four times what the longest name needs. Reached only if hundreds of names differ only in case. */
     private static final int MAX_STEPS = 2_048;
 
     private Spellings() {}
 
-    /** Among those that the caller may see; {@code wanted} is in lower case. */
+    /** Returns the matching service among those that the caller may see. {@code wanted} must be in lower case. */
     static Optional<ServiceKey> find(ReadView from, ServiceKey wanted) {
         if (isShown(from, wanted)) {
             return Optional.of(wanted);

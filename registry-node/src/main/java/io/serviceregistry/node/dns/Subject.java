@@ -1,20 +1,20 @@
 package io.serviceregistry.node.dns;
 
 /**
- * What a name asks about.
+ * A queried DNS name, parsed into the service, node or address that it refers to.
  *
- * @param name its labels before the word for the kind, with their dots
- * @param tag of {@link Kind#SERVICE}; empty for all instances
+ * @param name the dotted labels before the {@code service}, {@code node} or {@code addr} label
+ * @param tag the tag for {@link Kind#SERVICE}; empty for all instances
  * @param remoteIfAbsent true if the name belongs to another datacenter unless it is found here
  */
 record Subject(Kind kind, String name, String tag, boolean remoteIfAbsent) {
     enum Kind {
         APEX,
-        /** Has names below it. NXDOMAIN would deny those to a resolver that asks label by label (RFC 8020, RFC 9156). */
+        /** An empty non-terminal. NXDOMAIN would hide the names below it from a resolver that queries label by label (RFC 8020, 9156). */
         BRANCH,
-        /** {@code _SERVICE._TAG}, as in RFC 2782. */
+        /** A service name of the form {@code _SERVICE._TAG}, as in RFC 2782. */
         SERVICE,
-        /** {@code [TAG.]SERVICE}. Both may have dots, so the catalog decides where the tag ends. */
+        /** A name of the form {@code [TAG.]SERVICE}. Both parts may contain dots, so the catalog determines where the tag ends. */
         TAG_AND_SERVICE,
         NODE,
         ADDRESS,
@@ -29,7 +29,7 @@ record Subject(Kind kind, String name, String tag, boolean remoteIfAbsent) {
         this(kind, name, tag, false);
     }
 
-    /** True when the catalog decides whether it exists. */
+    /** Returns true if the existence of the name depends on the catalog. */
     boolean isRegistered() {
         return isService() || kind == Kind.NODE;
     }

@@ -23,7 +23,7 @@ final class TagNames {
 
     private final PerRevision<Conflict, Boolean> decided = new PerRevision<>();
 
-    /** Returns true if the service with the longer name may answer for a tag of the other one. */
+    /** Returns true if the service with the dotted name takes precedence over the tag of the other service. */
     boolean mayHide(ReadView from, ServiceKey dotted, ServiceKey tagged) {
         return from.rights().open()
                 || decided.get(from, new Conflict(dotted, tagged), conflict -> decide(from, conflict));
@@ -34,7 +34,7 @@ final class TagNames {
             return Aliases.isGrantedByName(from, conflict.dotted())
                     || Aliases.allRegistrantsMay(from, conflict.dotted(), Need.of(Verb.REGISTER, conflict.tagged()));
         }
-        // An operator registered it, or a caller whose grant has since ended. The earlier claim keeps the name.
+        // An operator, or a caller whose grant has since ended, registered the dotted service. The older lease wins.
         return oldestLease(from, conflict.dotted(), any -> true)
                 < oldestLease(
                         from,

@@ -6,11 +6,11 @@ import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.service.EndpointUri;
 import java.util.Optional;
 
-/** What an SRV record says of an instance. */
+/** The host, port and weight of an instance in an SRV record. */
 record Target(Host host, int port, int weight) {
     static final int MAX_WEIGHT = 0xFFFF;
 
-    /** By its first endpoint; or by the one named "ip", where the Eureka door puts the address of a host name. */
+    /** Returns the target for the endpoint named "ip", where the Eureka API stores the IP address, or else for the first endpoint. */
     static Optional<Target> of(InstanceSpec spec) {
         if (spec.endpoints().isEmpty()) {
             return Optional.empty();
@@ -23,7 +23,7 @@ record Target(Host host, int port, int weight) {
         return Host.of(uri.host()).map(host -> new Target(host, uri.port(), Weights.inForce(spec)));
     }
 
-    /** Only 0 becomes 0, which takes an instance out of a proxy's turn. */
+    /** Returns this target with a scaled weight. A positive weight never becomes 0, which would take it out of a proxy's rotation. */
     Target scaled(double scale) {
         return weight == 0 || scale == 1 ? this : new Target(host, port, (int) Math.max(1, Math.round(weight * scale)));
     }

@@ -26,15 +26,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Answers the questions of one connection, one a turn; those that wait for the leader are overtaken (RFC 7766, 6.2.1.1). Nothing more is
- * read while questions are queued or the socket takes no answers. The connection ends when no answer has gone out for the time of a
- * request: that is the silent, the slow writer and the slow reader alike.
+ * Serves the DNS queries of one TCP connection, one per event loop iteration. A response may overtake those that wait for the leader (RFC
+ * 7766, 6.2.1.1). Reading pauses while queries are queued or the socket is not writable. The connection is closed if no response is written
+ * within the request timeout, which covers idle clients, slow writers and slow readers.
  */
 final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
-    /** Each may come to an answer of 64 KiB. */
+    /** Maximum number of concurrent queries per connection. Each response may be up to 64 KiB. */
     private static final int MAX_UNDER_WAY = 16;
 
-    /** Reserved before a question is answered. */
+    /** Response memory that is reserved before a query is processed, in bytes. */
     private static final int ESTIMATED_BYTES = 16 << 10;
 
     private final SocketChannel connection;
@@ -100,7 +100,7 @@ final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
         close();
     }
 
-    /** Scheduled, as Netty would run a plain task before it looks at any socket again. */
+    /** Schedules the next query. Netty would run a plain task before polling any socket again, which would starve other clients. */
     private void planTurn() {
         if (!turnIsPlanned) {
             turnIsPlanned = true;
@@ -111,7 +111,7 @@ final class TcpQuestions extends SimpleChannelInboundHandler<ByteBuf> {
     private void next() {
         turnIsPlanned = false;
         if (underWay == MAX_UNDER_WAY || !connection.isWritable()) {
-            return; // until an answer has gone out
+            return; // resumes when a response has been written
         }
         if (!questions.isEmpty()) {
             if (reserve()) {

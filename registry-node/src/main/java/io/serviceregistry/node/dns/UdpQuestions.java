@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers datagrams. While the network takes no answers, questions are dropped, and their senders ask again. */
+/** Serves DNS queries over UDP. While the socket is not writable, queries are dropped, and their senders retry. */
 @ChannelHandler.Sharable
 final class UdpQuestions extends SimpleChannelInboundHandler<DatagramPacket> {
     private static final Logger LOG = LoggerFactory.getLogger(UdpQuestions.class);
@@ -40,7 +40,7 @@ final class UdpQuestions extends SimpleChannelInboundHandler<DatagramPacket> {
         var unused = ctx.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(answer), to));
     }
 
-    /** The socket is everybody's, and stays open. */
+    /** Keeps the socket open after an error, because all clients share it. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         responder.dropped();

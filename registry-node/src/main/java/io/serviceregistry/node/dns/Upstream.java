@@ -7,6 +7,6 @@ import java.util.concurrent.CompletableFuture;
 interface Upstream {
     Upstream NONE = query -> CompletableFuture.completedFuture(Optional.empty());
 
-    /** Returns the whole response, with the id of the query. It is empty unless a resolver has returned NOERROR or NXDOMAIN. */
+    /** Returns the whole response with the id of the query, or empty unless a resolver has returned NOERROR or NXDOMAIN. */
     CompletableFuture<Optional<byte[]>> exchange(Question query);
 }

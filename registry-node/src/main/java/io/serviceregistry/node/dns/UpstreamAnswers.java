@@ -12,12 +12,12 @@ import java.util.Map;
 
 /** Reads the A, AAAA and CNAME records in the answer section of a resolver's response. */
 final class UpstreamAnswers {
-    /** Labels and pointers of one name. A valid name has at most 127 labels; the limit ends a loop of pointers. */
+    /** Maximum number of labels and pointers in one name. A valid name has at most 127 labels; the limit breaks pointer loops. */
     private static final int MAX_STEPS = 256;
 
     private UpstreamAnswers() {}
 
-    /** Returns the records by the name of their owner, in lower case; none if the message is malformed. */
+    /** Returns the records by lower-case owner name, or an empty map if the message is malformed. */
     static Map<Name, List<HostRecord>> read(byte[] response) {
         Map<Name, List<HostRecord>> records = new HashMap<>();
         try {
@@ -49,7 +49,7 @@ final class UpstreamAnswers {
         }
     }
 
-    /** Advances the buffer to the end of the name, or past its first pointer. */
+    /** Reads a name, and advances the buffer to its end or past its first compression pointer. */
     private static Name name(ByteBuffer in) {
         List<String> labels = new ArrayList<>();
         ByteBuffer at = in;

@@ -10,17 +10,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** The domains of the door, and which of the records of a name answer a question. Confined to the door's thread. */
+/** Holds the domains of the DNS server, and selects the records of a name that go into a response. Confined to the DNS thread. */
 final class Zone {
     private final List<Domain> domains;
     private final Host server;
     private final Random random;
     private final int ttlSeconds;
 
-    /** {@code ownHost} is named as the name server. */
+    /** {@code ownHost} is the name server in NS and SOA records. */
     Zone(DnsConfig config, String ownHost, Random random) {
         this.domains = config.domains().stream()
-                .sorted(Comparator.comparingInt(String::length).reversed()) // one may lie within another
+                .sorted(Comparator.comparingInt(String::length).reversed()) // longest first, as domains may be nested
                 .map(domain -> new Domain(domain, config.datacenter()))
                 .toList();
         this.server = Host.of(ownHost).orElse(new Host(RecordType.CNAME, "invalid"));
@@ -32,20 +32,20 @@ final class Zone {
         return domains.stream().filter(domain -> name.isWithin(domain.apex())).findFirst();
     }
 
-    /** Returns some of a name's addresses of one type, or else one of its host names: a name has addresses or one alias, never both. */
+    /** Returns a sample of a name's addresses of one type, or else one CNAME: a name has addresses or one alias, never both. */
     List<HostRecord> hosts(Records records, RecordType type, int most) {
-        // An alias has no TTL, because a resolver that cached it would follow it for SRV too.
+        // A CNAME has a TTL of 0, because a resolver that cached it would follow it for SRV queries too.
         return (records.hasAddress() ? some(records.hosts(type), most) : some(records.hosts(RecordType.CNAME), 1))
                 .stream()
                         .map(host -> new HostRecord(host, host.isAddress() ? ttlSeconds : 0))
                         .toList();
     }
 
-    /** {@code chains} is the result of the {@link HostResolver} for this question. */
+    /** Adds the records for a query to the response. {@code chains} is the result of the {@link HostResolver} for the query. */
     void fill(Reply reply, Question question, Domain domain, Finding finding, Map<Host, List<HostRecord>> chains) {
         Records records = finding.records();
         RecordType type = question.type();
-        if (type == RecordType.ANY) { // one set of records will do (RFC 8482, 4.1)
+        if (type == RecordType.ANY) { // one RRset is sufficient (RFC 8482, 4.1)
             type = records.hosts(RecordType.A).isEmpty() ? RecordType.AAAA : RecordType.A;
         }
         if (type == RecordType.SRV) {
@@ -63,12 +63,12 @@ final class Zone {
         } else if (type == RecordType.NS && question.name().equals(domain.apex())) {
             reply.nameServer(server, domain);
         }
-        if (reply.isEmpty()) { // beside answers HAProxy takes an authority for damage
+        if (reply.isEmpty()) { // HAProxy treats a response with both answer and authority records as invalid.
             reply.startOfAuthority(server, domain, finding.logIndex());
         }
     }
 
-    /** At most so many. Each is as likely to be among them, and to be the first, as any other. */
+    /** Returns a shuffled sample of limited size. Every element is equally likely to be included, and to be first. */
     private <T> List<T> some(List<T> all, int most) {
         List<T> some = new ArrayList<>();
         int first = all.size() > most ? random.nextInt(all.size()) : 0;

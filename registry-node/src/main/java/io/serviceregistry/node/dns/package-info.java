@@ -1,7 +1,7 @@
 /**
- * The DNS door: the healthy instances of one namespace as A, AAAA and SRV records, under the names that Consul gives them. Every question
- * is a read of an anonymous caller. The wire format is read and written here, since Netty's codec neither compresses names, nor cuts an
- * answer to a size, nor echoes a question byte for byte.
+ * The DNS API: serves the healthy instances of one namespace as A, AAAA and SRV records, under Consul-compatible names. Every query is a
+ * read by an anonymous caller. The wire format is implemented by this project, because Netty's codec does not compress names, truncate a
+ * response to a size, or echo a question byte for byte.
  */
 @NullMarked
 package io.serviceregistry.node.dns;

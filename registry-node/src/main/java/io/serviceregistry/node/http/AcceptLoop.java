@@ -10,7 +10,7 @@ import io.serviceregistry.node.connection.ConnectionRoom;
 import io.serviceregistry.node.door.Entrance;
 import java.util.concurrent.TimeUnit;
 
-/** The thread that takes connections. It stops at once: Netty would wait two seconds for work that nobody has for it any more. */
+/** The event loop that accepts HTTP connections. It shuts down immediately, without Netty's quiet period of two seconds. */
 final class AcceptLoop extends MultiThreadIoEventLoopGroup {
     private final ConnectionRoom room;
 
@@ -19,7 +19,7 @@ final class AcceptLoop extends MultiThreadIoEventLoopGroup {
         this.room = room;
     }
 
-    /** The library shows its listening channel to nobody else. */
+    /** Installs the acceptor here, because Armeria exposes its listening channel nowhere else. */
     @Override
     public ChannelFuture register(Channel listening) {
         listening.pipeline().addFirst(new Entrance(room));

@@ -3,13 +3,13 @@ package io.serviceregistry.node.http;
 import com.linecorp.armeria.common.HttpResponse;
 import io.serviceregistry.node.service.ReadView;
 
-/** Says how old an answer may be, when it may be. */
+/** The {@code x-registry-age-millis} response header, which reports how stale the result of a local read may be. */
 public final class AgeHeader {
     private static final String NAME = "x-registry-age-millis";
 
     private AgeHeader() {}
 
-    /** The response with the age of what it was made from, if anybody asked for it. */
+    /** Returns the response with the age of the view as a header, or unchanged if the view has no age. */
     public static HttpResponse on(HttpResponse response, ReadView from) {
         return from.ageMillis().isEmpty()
                 ? response

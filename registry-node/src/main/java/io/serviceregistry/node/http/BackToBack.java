@@ -9,7 +9,7 @@ import java.util.Objects;
 
 /** Detects a client that sends a request as soon as it has the previous response. Delaying its responses would limit its throughput. */
 public final class BackToBack {
-    /** Covers a round trip between regions. */
+    /** Maximum gap between a response and the next request that counts as back-to-back. Covers a round trip between regions. */
     private static final long MAX_GAP_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final AttributeKey<Long> RESPONDED_AT = AttributeKey.valueOf(BackToBack.class, "RESPONDED_AT");

@@ -9,23 +9,23 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text of a JSON body, in whichever encoding it says it has.
+ * Decodes the bytes of a JSON request body to text.
  *
- * <p>JSON is UTF-8 (RFC 8259), and editors and shells save it otherwise. UTF-16 is told by its first two bytes, with or without a byte-order
- * mark, as JSON begins with an ASCII character. Any other encoding is known only when the content type names it. What is left is refused: a
- * guess would store names that nobody gave.
+ * <p>JSON is UTF-8 (RFC 8259), but editors and shells also save it in other encodings. UTF-16 is detected from the first two bytes, with or
+ * without a byte-order mark, because JSON starts with an ASCII character. Any other charset must be declared in the content type.
+ * Undecodable bytes are rejected, because a guess could store corrupted names.
  */
 public final class BodyText {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-    /** What is called the first is the second, on the web and in Windows; it has a character for nearly every byte. */
+    /** ISO-8859-1 is decoded as windows-1252, as browsers and Windows do. The latter maps nearly every byte to a character. */
     private static final Charset LATIN_1 = StandardCharsets.ISO_8859_1;
 
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
 
     private BodyText() {}
 
-    /** The text, without a byte-order mark. */
+    /** Returns the text of the body without a byte-order mark. */
     public static String of(@Nullable MediaType type, byte[] body) {
         Charset charset = charset(type, body);
         ByteBuffer bytes = ByteBuffer.wrap(body);
@@ -57,7 +57,7 @@ public final class BodyText {
         return named.equals(LATIN_1) ? WINDOWS_1252 : named;
     }
 
-    /** UTF-16 would have been seen. */
+    /** Returns the charset of the content type. Any UTF charset is treated as UTF-8, since UTF-16 would already have been detected. */
     private static Charset named(MediaType type) {
         try {
             Charset named = type.charset(StandardCharsets.UTF_8);

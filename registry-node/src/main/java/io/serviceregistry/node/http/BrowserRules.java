@@ -24,31 +24,33 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What web pages may do with this node through somebody's browser, for every path of the door.
+ * Enforces CORS and CSRF protection for all paths of the HTTP server.
  *
- * <p>Browsers name the page's origin with whatever may change something, and with reads from elsewhere; other programs do not, and none of
- * this concerns them.
+ * <p>Browsers send an {@code Origin} header with every write and with cross-origin reads. Other clients do not, and are unaffected.
  *
  * <ul>
- *   <li><b>Changes</b> are taken from pages of this very node alone, by an address or name that nobody else can make point here: an IP
- *       address, {@code localhost}, or the host of a member. All others are refused, without a look at what they ask.
- *   <li><b>Reads</b> of {@code /v1/} are open to pages of the members' HTTP addresses, so that a page outlives its node. A page of any
- *       other origin is not given what is answered, by its browser.
+ *   <li><b>Writes</b> are accepted only from this node's own origin, with a host that is safe from DNS rebinding: an IP address,
+ *       {@code localhost}, or the host of a member. Writes from other origins are rejected without being parsed.
+ *   <li><b>Reads</b> of {@code /v1/} are allowed for the origins of all members, so that the web UI keeps working if its node fails. The
+ *       browser withholds the response from any other origin.
  * </ul>
  *
- * <p>A read with a token needs a preflight. No other preflight is answered, and cookies and certificates of the browser are never allowed.
+ * <p>A read with a token needs a preflight request. No other preflight succeeds, and browser cookies and certificates are never allowed.
  */
 public final class BrowserRules implements HttpRoutes {
     private static final Set<HttpMethod> SAFE =
             Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE);
 
-    /** Without it browsers ask again after five seconds. Each answer names the origin anew, so a former member gains nothing by it. */
+    /**
+     * Time for which browsers may cache a CORS preflight, instead of their default of 5 s. A removed member gains nothing from it, because
+     * every response checks the origin again.
+     */
     private static final int PREFLIGHT_SECONDS = 600;
 
     private final Cluster cluster;
     private final TlsMode mode;
 
-    /** The rules of a node of this cluster, with whichever members it has at a request. */
+    /** Creates the policy. The members of {@code cluster} are read again for each request. */
     public BrowserRules(Cluster cluster, TlsMode mode) {
         this.cluster = cluster;
         this.mode = mode;
@@ -85,7 +87,6 @@ public final class BrowserRules implements HttpRoutes {
                 .toHttpResponse();
     }
 
-    /** A read, or its preflight. */
     private static boolean isAboutARead(HttpRequest request) {
         return request.method() == HttpMethod.GET
                 || (request.method() == HttpMethod.OPTIONS
@@ -100,7 +101,7 @@ public final class BrowserRules implements HttpRoutes {
                 .build());
     }
 
-    /** Whether a page of this origin may change something here, where it came by this authority ({@code host:port}). */
+    /** Returns true if a page from this origin may send writes to this authority ({@code host:port}). */
     boolean mayChange(String origin, @Nullable String authority) {
         if (authority == null) {
             return false;
@@ -131,7 +132,7 @@ public final class BrowserRules implements HttpRoutes {
         return cluster.members().stream().map(Member::http).flatMap(Optional::stream);
     }
 
-    /** As a browser writes one. A name never ends in a number, so that only addresses do. */
+    /** Returns true for an IP address as browsers format it. A host name never ends in a number, so it cannot match. */
     private static boolean isIpAddress(String host) {
         return host.startsWith("[") || host.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
     }

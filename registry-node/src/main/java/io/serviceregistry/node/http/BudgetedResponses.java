@@ -23,15 +23,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Gives each request a {@link Reservation}. Routes with large responses use {@link #build} and {@link #send}; any other response is charged
- * when it is written. The library requests the next chunk of a response when the previous one has been written to the socket.
+ * Applies the response memory limit to HTTP by giving each request a {@link Reservation}. Routes with large responses use {@link #build}
+ * and {@link #send}; any other response is charged when it is written. Armeria requests the next chunk of a response when the previous one
+ * has been written to the socket.
  */
 public final class BudgetedResponses implements HttpRoutes {
     private static final AttributeKey<Reservation> RESERVATION =
             AttributeKey.valueOf(BudgetedResponses.class, "RESERVATION");
     private static final AttributeKey<Boolean> CHARGED = AttributeKey.valueOf(BudgetedResponses.class, "CHARGED");
 
-    /** The heap of an open event stream or blocking query, as measured. */
+    /** Measured heap usage of an open event stream or blocking query, in bytes. */
     private static final int REQUEST_BYTES = 12 << 10;
 
     private final ResponseBudget budget;
@@ -50,12 +51,13 @@ public final class BudgetedResponses implements HttpRoutes {
         return reservation(ctx).build(estimatedBytes, response);
     }
 
-    /** Builds and sends a body for this request alone. */
+    /** Builds and sends a response body that is not shared with other requests. */
     public static HttpResponse send(ServiceRequestContext ctx, ResponseHeaders headers, ResponseBody.Writer content) {
         try {
             return send(ctx, headers, ResponseBody.of(reservation(ctx), content));
         } catch (ResponseBudgetException e) {
-            // Also for a write, which has been applied and must not be reported as rejected.
+            // Kind.READ is used for a write too, because the write has been applied and must not be reported as
+            // rejected.
             return Problems.response(e, Kind.READ).toHttpResponse();
         }
     }
@@ -65,7 +67,7 @@ public final class BudgetedResponses implements HttpRoutes {
         return body.toResponse(headers);
     }
 
-    /** Sends a body that the request's reservation holds as a shared one. Only the chunk in transit is charged to the request. */
+    /** Sends a shared body that the request's reservation retains. Only the chunk in transit is charged to the request. */
     public static CompletableFuture<HttpResponse> sendShared(
             ServiceRequestContext ctx, ResponseHeaders headers, ResponseBody body) {
         Supplier<HttpResponse> response = () -> {
@@ -78,7 +80,7 @@ public final class BudgetedResponses implements HttpRoutes {
                 : reservation(ctx).buildPart(CHUNK_BYTES, response);
     }
 
-    /** Charges data that a route is about to write. From here on, the budget decides how long the reader may take. */
+    /** Charges bytes that a route is about to write. For a large response, the stall limit then replaces the request timeout. */
     public static void charge(ServiceRequestContext ctx, long bytes) {
         reservation(ctx).charge(bytes);
         if (bytes > ResponseBudget.UNCOUNTED_BYTES && ctx.setAttr(CHARGED, true) == null) {
@@ -101,7 +103,7 @@ public final class BudgetedResponses implements HttpRoutes {
                     request.method() != HttpMethod.GET || SeatedRequests.ALWAYS.contains(ctx.path()),
                     () -> disconnect(ctx, connection));
         } catch (ResponseBudgetException e) {
-            // Without a body, which a client could leave unread to keep the request open.
+            // The response has no body, because a client could leave a body unread to keep the request open.
             return HttpResponse.of(ResponseHeaders.builder(HttpStatus.SERVICE_UNAVAILABLE)
                     .add("retry-after", "1")
                     .endOfStream(true)
@@ -118,7 +120,10 @@ public final class BudgetedResponses implements HttpRoutes {
         });
     }
 
-    /** The library cannot reset a response after its last chunk, and a reset waits behind unread data. Then the connection is closed. */
+    /**
+     * Cancels a request, and closes its connection if that does not complete it: Armeria cannot reset a response after its last chunk, and
+     * a reset is queued behind unread data.
+     */
     private static void disconnect(ServiceRequestContext ctx, Channel connection) {
         ctx.timeoutNow();
         Runnable close = () -> {

@@ -7,8 +7,8 @@ import io.serviceregistry.node.service.InvalidFieldException;
 import java.util.List;
 
 /**
- * The headers by which HTTP lets a caller say when a write is to happen (RFC 9110, 13.1). A write that does not heed one would lose what
- * somebody else has written: so a route translates a condition exactly, or refuses the request.
+ * Checks for HTTP precondition headers on writes (RFC 9110, 13.1). Ignoring a precondition could overwrite another client's update, so a
+ * route either translates it exactly or rejects the request.
  */
 public final class Conditions {
     private static final List<AsciiString> OF_WRITES =
@@ -17,15 +17,15 @@ public final class Conditions {
     private Conditions() {}
 
     /**
-     * Refuses a write with a condition.
+     * Rejects a write that has any precondition header.
      *
-     * @param instead what the caller can do
+     * @param instead the alternative to suggest in the error message
      */
     public static void requireNone(RequestHeaders headers, String instead) {
         OF_WRITES.forEach(name -> requireNone(headers, name, instead));
     }
 
-    /** The same of one of the headers. */
+    /** Rejects a write that has the given header. */
     public static void requireNone(RequestHeaders headers, CharSequence name, String instead) {
         if (headers.contains(name)) {
             throw new InvalidFieldException(name.toString(), String.join(", ", headers.getAll(name)), instead);

@@ -7,10 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * The queries of Eureka's and Consul's clients, which carry any text: metadata, or what a script has printed as the note of a heartbeat.
+ * Lenient parsing of the query strings of Eureka and Consul clients, which may contain any text, such as metadata or script output.
  *
- * <p>The HTTP library refuses a query with a bare {@code %}, a part {@code ..} or an encoded control character, and ends a value at a
- * semicolon. So it gets the whole query as the value of one parameter. The registry's own routes keep its strict rules.
+ * <p>Armeria rejects a query with a bare {@code %}, a {@code ..} segment or an encoded control character, and ends a value at a semicolon.
+ * The whole query is therefore passed to it as the value of one parameter. The registry's own routes keep the strict rules.
  */
 public final class GuestQuery {
     private static final Pattern PATHS =
@@ -20,7 +20,7 @@ public final class GuestQuery {
 
     private GuestQuery() {}
 
-    /** What the library is to see after a path; {@code query} is empty or begins with its question mark. */
+    /** Returns the query string to pass to Armeria for a path. {@code query} is empty or starts with a question mark. */
     static String guarded(String path, String query) {
         if (query.isEmpty() || !PATHS.matcher(path).lookingAt()) {
             return query;
@@ -31,11 +31,11 @@ public final class GuestQuery {
                 .replace(".", "%2E")
                 .replace(";", "%3B")
                 .replace("#", "%23");
-        // Netty has made a character of each byte.
+        // Netty has decoded each byte as one character.
         return '?' + WHOLE + '=' + URLEncoder.encode(encoded, StandardCharsets.ISO_8859_1);
     }
 
-    /** The parameters as the caller meant them. */
+    /** Returns the query parameters as the client sent them. */
     public static QueryParams of(ServiceRequestContext ctx) {
         String whole = ctx.queryParam(WHOLE);
         return whole == null ? ctx.queryParams() : QueryParams.fromQueryString(whole);

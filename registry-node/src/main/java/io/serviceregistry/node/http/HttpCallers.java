@@ -15,9 +15,9 @@ import java.util.Objects;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Who makes a request by HTTP. */
+/** Determines the address and credentials of the caller of an HTTP request. */
 public final class HttpCallers {
-    /** As long as a call of gRPC without a deadline. */
+    /** Timeout of an API operation over HTTP. Equals that of a gRPC call without a deadline. */
     private static final Duration BUDGET = Duration.ofSeconds(10);
 
     private static final AttributeKey<InetAddress> ADDRESS = AttributeKey.valueOf(HttpCallers.class, "ADDRESS");
@@ -33,15 +33,14 @@ public final class HttpCallers {
         };
     }
 
-    /** The caller of a request. */
     public static Caller of(ServiceRequestContext request) {
         return caller(request, Credentials.of(authorization(request), session(request)));
     }
 
     /**
-     * The caller at a door for the clients of another system, whose token may be the password of Basic credentials.
+     * Returns the caller of a Consul or Eureka request, whose token may be the password of Basic authentication.
      *
-     * @param found a token from where the door's protocol has it, which goes before the header; null or blank without
+     * @param found a token from the protocol's own location, which takes precedence over {@code Authorization}; null or blank if absent
      */
     public static Caller ofGuest(ServiceRequestContext request, @Nullable String found) {
         return caller(request, Credentials.ofGuest(found, authorization(request), session(request)));
@@ -57,7 +56,7 @@ public final class HttpCallers {
         return request.request().headers().getAll(HttpHeaderNames.AUTHORIZATION);
     }
 
-    /** From the connection itself: behind {@link HttpTls} the library takes it for plaintext. */
+    /** Returns the TLS session from the channel, or null for plaintext. Behind {@link HttpTls}, Armeria sees only plaintext. */
     private static @Nullable SSLSession session(ServiceRequestContext request) {
         var channel = request.log().partial().channel();
         SslHandler tls = channel == null ? null : channel.pipeline().get(SslHandler.class);

@@ -4,7 +4,7 @@ import com.linecorp.armeria.common.FlagsProvider;
 import com.linecorp.armeria.common.metric.NoopMeterRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
 
-/** What is set for the HTTP library as a whole; found by it as a service. */
+/** Global settings for Armeria, which loads this class through {@code ServiceLoader}. */
 public final class HttpFlags implements FlagsProvider {
 
     @Override
@@ -12,7 +12,7 @@ public final class HttpFlags implements FlagsProvider {
         return 10;
     }
 
-    /** One version is enforced by the build; the library compares build stamps as well, and warns of nothing. */
+    /** The build enforces a single Netty version. Armeria also compares build stamps, which causes false warnings. */
     @Override
     public Boolean warnNettyVersions() {
         return false;
@@ -34,7 +34,7 @@ public final class HttpFlags implements FlagsProvider {
         return "off";
     }
 
-    /** What is measured is measured where it is known, under the names of this project. */
+    /** Disables Armeria's own metrics. The node records HTTP metrics itself, under its own names. */
     @Override
     public MeterRegistry meterRegistry() {
         return NoopMeterRegistry.get();

@@ -2,9 +2,9 @@ package io.serviceregistry.node.http;
 
 import com.linecorp.armeria.server.ServerBuilder;
 
-/** Some paths of the HTTP door, and who answers them. */
+/** A group of HTTP routes and their handlers. */
 public interface HttpRoutes {
 
-    /** Adds them to a server that is being made. Handlers run on event loops and must not block. */
+    /** Adds the routes to a server builder. Handlers run on event loops and must not block. */
     void addTo(ServerBuilder server);
 }

@@ -20,20 +20,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The HTTP door. */
+/** The node's HTTP server, based on Armeria. */
 public final class HttpServer implements Door {
-    /** Without a quiet moment of some length the library gives requests under way no time at all. */
+    /** Quiet period at shutdown. If it is zero, Armeria gives in-flight requests no time to finish. */
     private static final Duration QUIET = Duration.ofMillis(20);
 
     private static final Duration TO_FINISH = Duration.ofMillis(1_500);
 
-    /** Room for a watch of a hundred services with names as long as they may be. */
+    /** Maximum size of a request line. Fits a watch of 100 services with names of the maximum length. */
     private static final int MAX_REQUEST_LINE_BYTES = 32 << 10;
 
     private final Listener listener;
     private final Server server;
 
-    /** A server that does not listen yet; every request is told to {@code observer} when it has ended. */
+    /** Creates a server that does not listen yet. Each completed request is reported to {@code observer}. */
     public HttpServer(Listener listener, List<HttpRoutes> routes, LimitsConfig limits, CallObserver observer) {
         this.listener = listener;
         PortLimits port = listener.room().limits();
@@ -44,7 +44,7 @@ public final class HttpServer implements Door {
                 .maxRequestLength(limits.maxRequestBytes())
                 .http1MaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
                 .http1MaxHeaderSize(PortLimits.MAX_HEADER_BYTES)
-                .http2MaxHeaderListSize(MAX_REQUEST_LINE_BYTES + PortLimits.MAX_HEADER_BYTES) // with the path
+                .http2MaxHeaderListSize(MAX_REQUEST_LINE_BYTES + PortLimits.MAX_HEADER_BYTES) // includes the path
                 .http2MaxStreamsPerConnection(port.calls())
                 .http2MaxResetFramesPerWindow(port.resets(), PortLimits.RESET_WINDOW_SECONDS)
                 .requestTimeout(port.requestTime())
@@ -79,17 +79,17 @@ public final class HttpServer implements Door {
         });
     }
 
-    /** The port, once it listens. */
+    /** Returns the local port. The server must have started. */
     public int port() {
         return server.activeLocalPort();
     }
 
-    /** How long it keeps a connection over which nothing comes. */
+    /** Returns the time after which an idle connection is closed. */
     Duration idleTimeout() {
         return Duration.ofMillis(server.config().idleTimeoutMillis());
     }
 
-    /** The routes as {@code GET /a/{b}}, without the method where there are several, for whoever describes them. */
+    /** Returns the routes in the form {@code GET /a/{b}}. The method is omitted if a route has several. */
     public List<String> routes() {
         return server.config().serviceConfigs().stream()
                 .map(config -> config.route())
@@ -97,12 +97,14 @@ public final class HttpServer implements Door {
                                 ? route.methods().iterator().next() + " "
                                 : "")
                         + route.patternString())
-                .map(route -> route.replaceFirst("(?<=[^ /])/$", "")) // the same with a slash at its end
+                .map(route -> route.replaceFirst("(?<=[^ /])/$", "")) // merges the variant with a trailing slash
                 .distinct()
                 .toList();
     }
 
-    /** Those under way get a second and a half, if the bound is not shorter: what takes longer waits for changes, and was told. */
+    /**
+     * Waits up to 1.5 s, or the given timeout if shorter, for in-flight requests. Longer ones are watches, which were already cancelled.
+     */
     @Override
     public void drain(Duration bound) throws InterruptedException {
         stop(bound);

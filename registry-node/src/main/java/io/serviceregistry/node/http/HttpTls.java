@@ -11,8 +11,8 @@ import io.serviceregistry.node.tls.Tls;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS before the HTTP library, which reads what comes out of it as it reads plaintext. The library's own TLS waits for a hello as long
- * as a connection may be idle, logs every failure, and would put {@link RawRequests} before the decryption.
+ * Terminates TLS in front of Armeria, which then reads plaintext. Armeria's own TLS support waits the whole idle timeout for a ClientHello,
+ * logs every failure, and would put the handler that rewrites requests before the decryption.
  */
 final class HttpTls extends FirstByte {
     private final SslContext context;
@@ -31,7 +31,7 @@ final class HttpTls extends FirstByte {
         }
     }
 
-    /** Closes without a word: the library would log a stack trace for each stranger. */
+    /** Closes the connection silently on a TLS error. Armeria would log a stack trace for every failed handshake. */
     private static final class BrokenTls extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {

@@ -8,16 +8,16 @@ import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.serviceregistry.node.config.Quoted;
 import java.util.regex.Pattern;
 
-/** Where a text is no JSON, and why, for people who have never seen the parser. */
+/** Describes the position and cause of a JSON syntax error in terms that do not depend on the parser. */
 final class JsonMistake {
-    /** Of a form, as {@code curl -d} and HTML send it: a name and an equals sign come first. */
+    /** Matches a form-encoded body, as sent by {@code curl -d} or an HTML form: it starts with a name and an equals sign. */
     private static final Pattern FORM = Pattern.compile("\\s*[\\w.%+\\[\\]-]+=[^=].*", Pattern.DOTALL);
 
     private static final int MAX_WORD = 30;
 
     private JsonMistake() {}
 
-    /** What the parser stumbled over, in a few words that begin with the place. */
+    /** Returns a short description of a parse error, starting with its line and column. */
     static String of(String text, JsonParser parser, JsonProcessingException mistake) {
         if (FORM.matcher(text).matches()) {
             return "a form, name=value, and no JSON";
@@ -38,13 +38,13 @@ final class JsonMistake {
         return at(text, start) + found(text, start);
     }
 
-    /** What follows a value that is whole. */
+    /** Returns the error text for content that follows a complete JSON value. */
     static String more(String text, JsonParser parser) {
         int place = (int) parser.currentTokenLocation().getCharOffset();
         return at(text, place) + "more follows the end of the value";
     }
 
-    /** Of a number that is JSON, and more than a {@link java.math.BigDecimal} holds. */
+    /** Returns the error text for a valid JSON number whose exponent overflows {@link java.math.BigDecimal}. */
     static String exponent(String text, JsonParser parser) {
         return at(text, (int) parser.currentTokenLocation().getCharOffset()) + "the exponent of a number is too large";
     }
@@ -59,7 +59,7 @@ final class JsonMistake {
         return "line " + line + ", column " + column + ": ";
     }
 
-    /** Of a word that the parser does not know it may say where it ends. */
+    /** Returns the start offset of a word. For an unrecognized token, the parser may report the end offset instead. */
     private static int startOfWord(String text, int place) {
         int start = place;
         while (start > 0 && isOfWord(text.charAt(start - 1))) {

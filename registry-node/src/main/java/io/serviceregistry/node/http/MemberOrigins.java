@@ -5,11 +5,11 @@ import io.serviceregistry.node.config.TlsMode;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The origins of the members' pages, as browsers write them. */
+/** Formats the HTTP addresses of cluster members as web origins, in the form that browsers send. */
 public final class MemberOrigins {
     private MemberOrigins() {}
 
-    /** One for each scheme that this node takes itself: where TLS is required, a page that came in plaintext is no member's. */
+    /** Returns one origin for each scheme that this node accepts. If TLS is required, an {@code http} origin is not a member's. */
     public static Stream<String> of(Address member, TlsMode mode) {
         return Stream.concat(
                 mode.takesPlaintext() ? Stream.of(origin("http", member, 80)) : Stream.empty(),

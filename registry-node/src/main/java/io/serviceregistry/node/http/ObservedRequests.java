@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells an observer of every request as it ends. The operation is what its route {@linkplain #named calls} it, else method and
- * route; the outcome is {@code OK} for every success, else the status.
+ * Reports each completed HTTP request to the metrics observer. The operation label is the name that the route {@linkplain #named sets}, or
+ * else the method and route. The outcome label is {@code OK} for a success, or else the status code.
  */
 public final class ObservedRequests extends SimpleDecoratingHttpService {
     private static final String DOOR = "http";
@@ -37,12 +37,12 @@ public final class ObservedRequests extends SimpleDecoratingHttpService {
         this.observer = observer;
     }
 
-    /** Says which operation a request is, where several share a route; one of a number that is known. */
+    /** Sets the operation label of a request whose route serves several operations. The label must come from a bounded set. */
     public static void named(ServiceRequestContext ctx, String operation) {
         ctx.setAttr(NAME, operation);
     }
 
-    /** Says of a request that it waits for something to happen: how long it takes says nothing of this node. */
+    /** Marks a request that waits for events, such as a watch, so that its duration is not recorded as latency. */
     public static void openEnded(ServiceRequestContext ctx) {
         ctx.setAttr(OPEN_ENDED, true);
     }

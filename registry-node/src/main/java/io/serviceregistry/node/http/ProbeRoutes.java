@@ -11,10 +11,10 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * Whether this node lives, and whether it can serve: for load balancers and orchestrators.
+ * The liveness and readiness endpoints of this node, for load balancers and orchestrators.
  *
- * <p>{@code /livez} answers 200 for as long as the process runs: a node that only waits for others must not be restarted for it.
- * {@code /readyz} answers 200 when the node has caught up and knows a leader, and 503 with the reason otherwise.
+ * <p>{@code /livez} returns 200 while the process runs, so that a node that is only waiting for its peers is not restarted. {@code /readyz}
+ * returns 200 if the node has caught up and has a leader, and otherwise 503 with the reason.
  */
 public final class ProbeRoutes implements HttpRoutes {
     private final Supplier<NodeStatus> status;

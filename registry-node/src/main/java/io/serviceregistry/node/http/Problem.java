@@ -14,13 +14,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * An error as HTTP tells it: {@code application/problem+json} (RFC 9457), with the stable reason that gRPC's {@code ErrorInfo} carries and
- * its particulars.
+ * An HTTP error in the format {@code application/problem+json} (RFC 9457), with the same reason and metadata as gRPC's {@code ErrorInfo}.
  *
- * @param status the HTTP status
- * @param reason the stable name of what is wrong, such as {@code INVALID_FIELD}
- * @param detail what is wrong, for people
- * @param particulars what programs may want to know, such as the field, the value and the rule
+ * @param reason the stable error code, such as {@code INVALID_FIELD}
+ * @param detail the human-readable description
+ * @param particulars machine-readable metadata, such as the field, the value and the violated rule
  */
 public record Problem(HttpStatus status, String reason, String detail, Map<String, String> particulars) {
 
@@ -30,17 +28,15 @@ public record Problem(HttpStatus status, String reason, String detail, Map<Strin
         particulars = Map.copyOf(particulars);
     }
 
-    /** Without particulars. */
+    /** Returns a problem without metadata. */
     public static Problem of(HttpStatus status, String reason, String detail) {
         return new Problem(status, reason, detail, Map.of());
     }
 
-    /** The same under another status. */
     public Problem as(HttpStatus other) {
         return new Problem(other, reason, detail, particulars);
     }
 
-    /** What a caller is sent. */
     public AggregatedHttpResponse toResponse() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("type", "about:blank");

@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What no route answers, and what a route did not expect: as {@link Problem problems}, without a word on the inside of the node. */
+/** Renders unmatched requests and unexpected exceptions as {@link Problem problem details}, without exposing internals of the node. */
 final class ProblemErrors implements ServerErrorHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ProblemErrors.class);
 
-    /** Those that a route may have. */
+    /** The HTTP methods that a route may support. */
     private static final List<HttpMethod> METHODS = List.of(
             HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST, HttpMethod.PUT, HttpMethod.PATCH, HttpMethod.DELETE);
 
     /**
-     * As in {@code /heartbeat/us:http://10.0.0.7:8080}, which has the id of an instance as lists show it. A 404 would tell its holder to
-     * register again.
+     * Matches a path with an unencoded instance id, such as {@code /heartbeat/us:http://10.0.0.7:8080}. It gets a 400, because a 404 would
+     * make the client register again.
      */
     private static final Pattern SLASH_AFTER_COLON = Pattern.compile(":[^/]*/");
 
@@ -40,7 +40,7 @@ final class ProblemErrors implements ServerErrorHandler {
                 || cause instanceof RequestTimeoutException
                 || Exceptions.isStreamCancelling(cause)
                 || Exceptions.isExpected(cause)) {
-            return null; // told by renderStatus, or nobody is there any more: callers come, go and wait as they like
+            return null; // Handled by renderStatus, or the client has disconnected or timed out, which is not an error.
         }
         LOG.error("{} {} failed in a way that nobody expected", ctx.method(), ctx.path(), cause);
         return Problem.of(
@@ -59,7 +59,7 @@ final class ProblemErrors implements ServerErrorHandler {
             HttpStatus status,
             @Nullable String description,
             @Nullable Throwable cause) {
-        // The library forbids what a page of another origin asks first: OPTIONS, a method that no path takes.
+        // Armeria responds to a CORS preflight with 403. No route supports OPTIONS, so that becomes 405.
         if (ctx != null && (status.equals(HttpStatus.METHOD_NOT_ALLOWED) || status.equals(HttpStatus.FORBIDDEN))) {
             return notAllowed(ctx);
         }
@@ -80,7 +80,7 @@ final class ProblemErrors implements ServerErrorHandler {
                 .toResponse();
     }
 
-    /** What a path takes is known by asking for the route of each method. */
+    /** Returns a 405 response. The allowed methods are found by looking up the path with each method. */
     private static AggregatedHttpResponse notAllowed(ServiceRequestContext ctx) {
         String allowed = METHODS.stream()
                 .filter(method -> ctx.config()

@@ -15,8 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What goes wrong, as HTTP tells it: the table of {@link Failures} as {@link Problem problems}, and {@code Retry-After} where waiting
- * helps.
+ * Maps exceptions to HTTP {@link Problem problem details} using the table in {@link Failures}. Retryable errors get {@code Retry-After}.
  */
 public final class Problems {
     private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
@@ -25,7 +24,7 @@ public final class Problems {
 
     private Problems() {}
 
-    /** The problem that a use case's exception is; what nobody expected is logged. */
+    /** Returns the problem details for the exception of an API operation. Unexpected exceptions are logged. */
     public static Problem of(Throwable thrown, Kind kind) {
         Failure failure = Failures.describe(thrown);
         if (failure.reason() == ErrorReason.ERROR_REASON_INTERNAL) {
@@ -42,26 +41,26 @@ public final class Problems {
         return new Problem(status(row.code()), Failures.name(failure.reason()), failure.message(), particulars);
     }
 
-    /** What a caller is sent. */
+    /** Returns the HTTP error response for an exception. */
     public static AggregatedHttpResponse response(Throwable thrown, Kind kind) {
         return response(of(thrown, kind));
     }
 
-    /** The same of a problem that is known. */
+    /** Returns the HTTP response for a problem, with {@code Retry-After} if it has a retry delay. */
     public static AggregatedHttpResponse response(Problem problem) {
         AggregatedHttpResponse response = problem.toResponse();
         String retryMillis = problem.particulars().get(RETRY_AFTER_MILLIS);
         if (retryMillis == null) {
             return response;
         }
-        // Whole seconds are all that the header knows.
+        // Retry-After supports only whole seconds, so round up.
         int seconds = (Integer.parseInt(retryMillis) + 999) / 1_000;
         return AggregatedHttpResponse.of(
                 response.headers().withMutations(headers -> headers.setInt(HttpHeaderNames.RETRY_AFTER, seconds)),
                 response.content());
     }
 
-    /** As the comments of {@code google.rpc.Code} say. */
+    /** Returns the HTTP status for a gRPC code, as documented in {@code google.rpc.Code}. */
     static HttpStatus status(Code code) {
         return switch (code) {
             case OK -> HttpStatus.OK;

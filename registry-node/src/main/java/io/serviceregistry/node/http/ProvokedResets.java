@@ -11,8 +11,8 @@ import io.serviceregistry.node.door.Entrance;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends a connection that makes this node reset too many streams, as by a window update of nothing (CVE-2025-8671). gRPC counts those;
- * the HTTP library builds its own encoder, and counts only the resets that it receives.
+ * Closes an HTTP/2 connection that makes the server reset too many streams, for example with zero window updates (CVE-2025-8671). gRPC
+ * counts such resets, but Armeria builds its own encoder and counts only the resets that it receives.
  */
 final class ProvokedResets extends Http2ConnectionAdapter {
     private final ChannelHandlerContext ctx;

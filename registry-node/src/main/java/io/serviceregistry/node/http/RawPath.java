@@ -5,18 +5,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Paths whose parts are names of the registry: any visible ASCII, {@code ..} and {@code http://h/a/../b} among it.
+ * Escapes request paths so that a segment can be any registry name: any visible ASCII, including {@code ..} and {@code http://h/a/../b}.
  *
- * <p>The HTTP library refuses every path with a part {@code ..}, percent-encoded or not, and takes an encoded slash for one when it looks
- * for it. It also cuts off what follows a semicolon. Here a part of a path is a name and never a step along it: so each {@code ..} gets a
- * mark between its dots, and each semicolon is encoded, before the library looks. The mark is a byte that no UTF-8 has. One that a caller
- * sends becomes what decoding would make of it.
+ * <p>Armeria rejects every path with a {@code ..} segment, percent-encoded or not, and treats an encoded slash as a separator in that
+ * check. It also drops the text after a semicolon. Here a segment is always a name, never a traversal step. So before Armeria parses the
+ * path, a marker is inserted between adjacent dots and each semicolon is encoded. The marker is a byte that is invalid in UTF-8; if a
+ * client sends it, it becomes the replacement character.
  *
- * <p>Clients are another matter. Browsers, curl and many a proxy take a part {@code .} or {@code ..} for a step, browsers even {@code %2E%2E},
- * and ask for another path. So spaces around a name in a path mean nothing, as no name has any: {@code ..%20} gets through everywhere.
+ * <p>Browsers, curl and many proxies normalize {@code .} and {@code ..} segments away, browsers even {@code %2E%2E}. Names contain no
+ * spaces, so spaces around a name are ignored, and {@code ..%20} works with every client.
  *
- * <p>A slash at the end of a path means nothing either, as no name there may be empty; but below {@code /ui/}, where links hang on it, and in
- * Consul's KV store, where it is part of the key.
+ * <p>A trailing slash is ignored, except below {@code /ui/}, where relative links depend on it, and in Consul KV keys.
  */
 public final class RawPath {
     private static final String MARK = "%FF";
@@ -27,7 +26,7 @@ public final class RawPath {
 
     private RawPath() {}
 
-    /** The same path and query, in which the library refuses and changes nothing that may be a name. */
+    /** Returns the path and query, escaped so that Armeria neither rejects nor alters any name in them. */
     static String guarded(String pathAndQuery) {
         int end = pathEnd(pathAndQuery);
         String path = withoutSlashAtEnd(pathAndQuery.substring(0, end));
@@ -51,14 +50,14 @@ public final class RawPath {
         return end == path.length() || KEEPS_SLASH.matcher(path).lookingAt() ? path : path.substring(0, end);
     }
 
-    /** The path of what was {@link #guarded}, as its caller wrote it: still encoded, without the query. */
+    /** Returns the path of an {@linkplain #guarded escaped} request target as the client sent it: percent-encoded, without the query. */
     public static String of(String guarded) {
         return guarded.substring(0, pathEnd(guarded)).replace(MARK, "");
     }
 
-    /** The name that a part of a path is; throws {@link IllegalArgumentException} when it is not encoded as RFC 3986 says. */
+    /** Decodes a path segment to a name. Throws {@link IllegalArgumentException} if it is not encoded according to RFC 3986. */
     public static String name(String part) {
-        // The decoder is one of forms, in which a plus is a space.
+        // URLDecoder implements form encoding, in which a plus is a space.
         return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8)
                 .strip();
     }

@@ -17,17 +17,17 @@ import io.serviceregistry.node.door.Http2Seat;
 import io.serviceregistry.node.door.UnfinishedRequests;
 
 /**
- * Changes requests before the library reads them, in two ways.
+ * Rewrites HTTP requests before Armeria parses them.
  *
  * <ul>
- *   <li>Their paths are {@linkplain RawPath#guarded guarded}, so that a name may be {@code ..} or have it inside.
- *   <li>Who offers to go over to HTTP/2 by the {@code Upgrade} header is answered in HTTP/1.1, which a server may always do and which RFC
- *       9113 has given up. {@code java.net.http} makes this offer unless told otherwise, and then takes the first frames of a long answer
- *       for something else in a few of a hundred calls. HTTP/2 from the first byte on stays.
+ *   <li>Paths are {@linkplain RawPath#guarded escaped}, so that a name may be or contain {@code ..}.
+ *   <li>The {@code Upgrade} header is removed, so the response stays HTTP/1.1. Servers may ignore it, and RFC 9113 deprecates it.
+ *       {@code java.net.http} requests the upgrade by default, and then misparses the first frames of a long response in a few percent of
+ *       calls. HTTP/2 with prior knowledge still works.
  * </ul>
  *
- * <p>The library builds the pipeline of a connection when it has the four bytes that tell the two apart, so this handler gives it those
- * alone, and can then put itself behind the decoder of the one or the other. The limits of each protocol go there too.
+ * <p>Armeria builds the pipeline once it has the four bytes that distinguish HTTP/1 from HTTP/2. This handler forwards only those bytes
+ * first, and then installs the rewriter and the limits of the detected protocol behind its decoder.
  */
 final class RawRequests extends ChannelInboundHandlerAdapter {
     private static final int TELLING_BYTES = 4;
@@ -104,7 +104,7 @@ final class RawRequests extends ChannelInboundHandlerAdapter {
         }
 
         private static Http2Headers guarded(Http2Headers headers) {
-            CharSequence path = headers.path(); // trailers have none
+            CharSequence path = headers.path(); // null for trailers
             return path == null ? headers : headers.path(RawPath.guarded(path.toString()));
         }
     }

@@ -23,17 +23,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON body of a request.
+ * Parses the JSON body of an HTTP request.
  *
- * <p>Its content type may be missing, or be one that clients put there by themselves: curl and PowerShell that of a form, {@code fetch} that
- * of plain text. These are the types that any web page can send anywhere; {@link BrowserRules} keeps such pages out by their origin, before
- * a body is looked at.
+ * <p>The content type may be missing or a client's default: curl and PowerShell send the form type, and {@code fetch} sends plain text. Any
+ * web page can send these types cross-origin, so {@link BrowserRules} rejects such pages before the body is parsed.
  */
 public final class RequestJson {
-    /** Ten times what any request needs, and no burden for the stack. */
+    /** Maximum nesting depth of a JSON body: ten times the depth of any valid request, and safe for the stack. */
     private static final int MAX_DEPTH = 64;
 
-    /** Numbers stay as they were written: {@code 1.10} is a version to some. */
+    /** Preserves numbers as written, because {@code 1.10} may be a version. */
     private static final ObjectReader READER = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNestingDepth(MAX_DEPTH)
@@ -51,7 +50,7 @@ public final class RequestJson {
 
     private RequestJson() {}
 
-    /** What is wrong with the kind of body that came, if anything is. */
+    /** Returns a 415 problem if the content type or encoding is unsupported, or empty otherwise. */
     public static Optional<Problem> wrongType(AggregatedHttpRequest request) {
         String given = request.headers().get(HttpHeaderNames.CONTENT_TYPE, "");
         String encoding = request.headers().get(HttpHeaderNames.CONTENT_ENCODING, "identity");
@@ -69,13 +68,13 @@ public final class RequestJson {
         return type != null && (type.isJson() || type.is(MediaType.FORM_DATA) || type.is(MediaType.PLAIN_TEXT));
     }
 
-    /** The JSON; a missing node when there is nothing. What is none is an {@link InvalidFieldException}. */
+    /** Returns the parsed body, or a missing node if it is empty. Throws {@link InvalidFieldException} if it is not valid JSON. */
     public static JsonNode read(AggregatedHttpRequest request) {
         String text = BodyText.of(request.contentType(), request.content().array());
         try (JsonParser parser = READER.createParser(text)) {
             return read(text, parser);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // of a text in memory
+            throw new UncheckedIOException(e); // cannot happen for an in-memory string
         }
     }
 
@@ -88,7 +87,7 @@ public final class RequestJson {
             return json == null ? MissingNode.getInstance() : json;
         } catch (JsonProcessingException e) {
             throw InvalidFieldException.noting("body", JsonMistake.of(text, parser, e), RULE);
-        } catch (NumberFormatException e) { // the library lets that of BigDecimal through
+        } catch (NumberFormatException e) { // Jackson does not wrap BigDecimal's exception
             throw InvalidFieldException.noting("body", JsonMistake.exponent(text, parser), RULE);
         }
     }

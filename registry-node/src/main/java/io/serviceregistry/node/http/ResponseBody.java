@@ -21,7 +21,7 @@ public record ResponseBody(List<HttpData> chunks, long length) {
         void writeTo(Output out) throws IOException;
     }
 
-    /** Builds a body, and raises the estimate of its reservation as it grows. */
+    /** Builds a response body, and grows its memory reservation as the body grows. */
     public static ResponseBody of(Reservation reservation, Writer content) {
         Output out = new Output(reservation);
         try {

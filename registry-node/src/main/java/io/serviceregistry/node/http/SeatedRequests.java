@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Refuses the requests of a connection for which there is no room, and more pipelined requests than HTTP/2 would take streams. */
+/** Rejects requests on connections that exceed the connection limit, and limits HTTP/1 pipelining to the HTTP/2 stream limit. */
 final class SeatedRequests extends SimpleDecoratingHttpService {
-    /** A node that is full is not to be restarted for it, and is to be seen so. */
+    /** Paths that are served even under overload, so that an overloaded node stays observable and is not restarted. */
     static final Set<String> ALWAYS = Set.of("/livez", "/readyz", "/health", "/metrics");
 
     private static final AttributeKey<AtomicInteger> PIPELINED =
@@ -37,7 +37,7 @@ final class SeatedRequests extends SimpleDecoratingHttpService {
                 && countOpen(connection, ctx) > seat.limits().calls()) {
             String why = "more than " + seat.limits().calls() + " pipelined requests (limits.max-calls-per-connection)";
             seat.met(Limit.FLOOD, why);
-            var unused = connection.close(); // an answer would wait behind all the others
+            var unused = connection.close(); // a response would be queued behind all the others
             return overloaded(why);
         }
         Optional<String> refusal = seat.findRefusal();

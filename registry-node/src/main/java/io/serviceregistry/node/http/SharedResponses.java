@@ -16,20 +16,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a response once for all requests with the same key, and caches it in the response budget. Requests that wait together get the newest
- * version that any of them needs. Thread-safe, never blocks.
+ * Builds an HTTP response once for all requests with the same key, and caches it within the response memory limit. Requests that wait
+ * together get the newest version that any of them needs. Thread-safe, never blocks.
  */
 public final class SharedResponses {
-    /** The objects of a cache entry, without its key and body. */
+    /** Heap overhead of a cache entry in bytes, excluding its key and body. */
     private static final int ENTRY_BYTES = 1 << 10;
 
-    /** A response that is still to be written. */
+    /** A response whose body has not been serialized yet. */
     public record Content(long version, ResponseHeaders headers, ResponseBody.Writer body) {}
 
-    /** A built response. */
+    /** A response with its serialized body. */
     public record Response(long version, ResponseHeaders headers, ResponseBody body) {}
 
-    /** A cached response, or the cached reason why there is none: it is too large. */
+    /** A cached response, or the cached failure if the response is too large. */
     private record Entry(
             long version,
             @Nullable Response response,
@@ -68,7 +68,7 @@ public final class SharedResponses {
         return result;
     }
 
-    /** {@code reservation} holds the response. Completing the future withdraws the request. */
+    /** Returns a response that {@code reservation} then retains. Completing the future withdraws the request. */
     CompletableFuture<Response> get(
             Reservation reservation, Object key, long version, long estimatedBytes, Supplier<Content> content) {
         CompletableFuture<Response> result = new CompletableFuture<>();
@@ -129,7 +129,7 @@ public final class SharedResponses {
         }
     }
 
-    /** The build holds the entry until all requests do, so it cannot be evicted in between. */
+    /** Completes all waiting requests. The build retains the cache entry until they all do, so it cannot be evicted in between. */
     private void serve(Object key, Build build) {
         Map<CompletableFuture<Response>, Request> waiting = detach(key, build);
         try (Reservation memory = build.memory()) {
@@ -164,7 +164,7 @@ public final class SharedResponses {
         return build.waiting().values().stream().max(Comparator.comparingLong(Request::version));
     }
 
-    /** Later requests start another build. */
+    /** Removes the build, so that later requests start a new one, and returns its waiting requests. */
     private synchronized Map<CompletableFuture<Response>, Request> detach(Object key, Build build) {
         builds.remove(key, build);
         return new LinkedHashMap<>(build.waiting());

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a connection of HTTP/1 whose headers come too slowly, or for whose body there is no room. The library's time for a request
- * begins only when the headers are whole. Stands behind the decoder, and sees the bytes before it too.
+ * Closes an HTTP/1 connection whose headers arrive too slowly, or whose body exceeds the request memory quota. Armeria's request timeout
+ * starts only when the headers are complete. Installed behind the decoder, with a second handler that sees the raw bytes.
  */
 final class UnfinishedHttp1 extends ChannelInboundHandlerAdapter {
     private final Seat seat;

@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Whole numbers in every form in which JSON may have one: {@code 100}, {@code 100.0} and {@code 1e2}, as Protobuf's JSON mapping has them
- * read, and languages print that know one kind of number.
+ * Parses integers in every JSON notation: {@code 100}, {@code 100.0} and {@code 1e2}. Protobuf's JSON mapping accepts all of these, and
+ * languages with a single number type print them.
  */
 public final class WholeNumber {
-    /** Far beyond 64 bits, and never so large that it costs anything: {@code 1e999999999} would be a gigabyte. */
+    /** Allows far more than 64 bits, but bounds the cost of parsing: {@code 1e999999999} would need a gigabyte. */
     private static final Pattern FORM = Pattern.compile("-?[0-9]{1,40}(\\.[0-9]{1,40})?([eE][+-]?[0-9]{1,2})?");
 
     private WholeNumber() {}
 
-    /** The number that a text is; none when it is no whole one. */
+    /** Returns the integer that the text denotes, or empty if it is not an integer. */
     public static Optional<BigInteger> read(String text) {
         if (!FORM.matcher(text).matches()) {
             return Optional.empty();

@@ -1,6 +1,5 @@
 /**
- * The HTTP door. Each surface is one {@link io.serviceregistry.node.http.HttpRoutes}; the server, its limits and the shape of its errors are
- * the same for all of them.
+ * The HTTP server. Each API is an {@link io.serviceregistry.node.http.HttpRoutes}; all share the server, its limits and its error format.
  */
 @NullMarked
 package io.serviceregistry.node.http;

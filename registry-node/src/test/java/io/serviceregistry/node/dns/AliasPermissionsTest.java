@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** With authorization enforced, a registrant cannot take over a tag name or a node name. */
+/** Tests that, with access control enforced, a registrant cannot take over a tag name or a node name in DNS. */
 class AliasPermissionsTest {
     private final TestedZone zone = new TestedZone(Map.of());
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which records answer which question. */
+/** Tests which records and response codes each type of DNS query gets. */
 class AnswersTest {
     private static final String ORDERS = "orders.service.consul";
 
@@ -206,8 +206,8 @@ class AnswersTest {
                         Arrays.copyOf(good, good.length - 1),
                         withByte(good, 5, 0), // no question
                         withByte(good, 5, 2),
-                        withByte(good, 11, 1), // a record that is not there
-                        withByte(withByte(good, 12, 0xC0), 13, 12), // a name that points at itself
+                        withByte(good, 11, 1), // counts a record that is missing
+                        withByte(withByte(good, 12, 0xC0), 13, 12), // a name that points to itself
                         question("A", "x".repeat(64) + ".consul"),
                         question("A", "x.".repeat(124) + "consul"),
                         withEdns(withEdns(good, 512, 0), 512, 0)))

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The door on its sockets. */
+/** Tests the DNS server over real UDP and TCP sockets. */
 class DnsServerTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final byte[] ORDERS = Messages.question("SRV", "orders.service.consul");
@@ -154,7 +154,7 @@ class DnsServerTest {
                 .hasMessageStartingWith("dns.port");
     }
 
-    /** With room for one connection. */
+    /** Starts a DNS server with a limit of one TCP connection. */
     private void start(Duration requestTime) throws Exception {
         SystemClock clock = new SystemClock();
         Duration never = Duration.ofHours(1);

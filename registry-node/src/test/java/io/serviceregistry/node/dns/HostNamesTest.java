@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Instances that are registered by host name, and queries for other domains. */
+/** Tests DNS resolution of instances that are registered by host name, and forwarding of queries for other domains. */
 class HostNamesTest {
     private static final String SHOP = "shop.service.consul";
 

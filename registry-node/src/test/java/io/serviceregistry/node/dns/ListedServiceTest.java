@@ -43,7 +43,7 @@ class ListedServiceTest {
         });
     }
 
-    /** Instances often share a host, and sometimes a port. */
+    /** Returns a random write. Instances often share a host, and sometimes a port. */
     private static Command command(SplittableRandom random) {
         String id = "i" + random.nextInt(8);
         return switch (random.nextInt(6)) {

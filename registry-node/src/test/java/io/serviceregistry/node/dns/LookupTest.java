@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node that does not know, or may not tell, never says that there is nothing. */
+/** Tests that DNS never returns NXDOMAIN if the node's view may be stale or the caller lacks permission. */
 class LookupTest {
     private TestedZone zone = new TestedZone(Map.of());
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-/** A client's side of the wire, written apart from the door's. */
+/** Encodes DNS queries and decodes responses for tests, independently of the server's implementation. */
 final class Messages {
     private static final Map<String, Integer> TYPES = Map.of(
             "A", 1, "NS", 2, "CNAME", 5, "SOA", 6, "PTR", 12, "TXT", 16, "AAAA", 28, "SRV", 33, "AXFR", 252, "ANY",
@@ -22,7 +22,7 @@ final class Messages {
     private static final List<String> CODES =
             List.of("NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED");
 
-    /** Records are as dig prints them, without the class. */
+    /** A decoded DNS response. Records are formatted as dig prints them, without the class. */
     record Answer(
             int id,
             int flags,
@@ -39,7 +39,7 @@ final class Messages {
             return (flags & 0x200) != 0;
         }
 
-        /** Of the answers: without name, TTL and type. */
+        /** Returns the data of the answer records, without name, TTL and type. */
         List<String> data() {
             return answers.stream().map(line -> line.split(" ", 4)[3]).toList();
         }
@@ -47,7 +47,7 @@ final class Messages {
 
     private Messages() {}
 
-    /** With the id 7, and recursion desired. */
+    /** Returns a query with id 7 and the "recursion desired" flag. */
     static byte[] question(String type, String name) {
         ByteBuffer out = ByteBuffer.allocate(1_000).put(HexFormat.of().parseHex("000701000001000000000000"));
         for (String label : name.split("\\.", -1)) {
@@ -59,7 +59,7 @@ final class Messages {
         return Arrays.copyOf(out.array(), out.position());
     }
 
-    /** With the bit for DNSSEC, and an option that nobody knows. */
+    /** Returns the query with an OPT record that has the DNSSEC OK bit and an unknown option. */
     static byte[] withEdns(byte[] question, int payload, int version) {
         byte[] opt = HexFormat.of().parseHex("000029%04x00%02x80000006fde90002abcd".formatted(payload, version));
         return withByte(
@@ -96,7 +96,7 @@ final class Messages {
         return changed;
     }
 
-    /** Fails unless every count and length is right. */
+    /** Decodes a response, and asserts that every count and length in it is correct. */
     static Answer read(byte[] message) {
         ByteBuffer in = ByteBuffer.wrap(message).position(12);
         String question = "";

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which name means what. */
+/** Tests how DNS names map to services, tags, nodes and addresses. */
 class NamesTest {
     private final TestedZone zone = new TestedZone(Map.of("REGISTRY_DNS_DOMAIN", "consul, Registry.Internal."));
 

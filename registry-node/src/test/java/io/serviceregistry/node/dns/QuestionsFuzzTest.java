@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever comes, it gets no answer or a well-formed one that fits, and is never the node's failure. */
+/** Fuzzes DNS queries. Each must be dropped or get a well-formed response within the size limit, and never cause an internal error. */
 class QuestionsFuzzTest {
     private final TestedZone zone = new TestedZone(Map.of());
 

@@ -25,7 +25,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The exchange with resolvers, which the test plays on loopback sockets. */
+/** Tests queries to upstream DNS resolvers, which the test simulates on loopback sockets. */
 class RecursorsTest {
     private static final int PATIENCE_MILLIS = 60_000;
     private static final Question QUERY =

@@ -37,7 +37,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The door without its sockets, behind a real gate, in virtual time. */
+/** The DNS query handler with real admission control, but without sockets and with a manual clock. */
 final class TestedZone implements CallObserver {
     final LoggedRegistry leader = LoggedRegistry.started();
     final ManualReadiness readiness = new ManualReadiness();

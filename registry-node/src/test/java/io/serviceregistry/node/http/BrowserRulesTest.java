@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What pages may do through somebody's browser. */
+/** Tests the CORS and CSRF rules for requests from browsers. */
 class BrowserRulesTest {
     private static final BrowserRules RULES = new BrowserRules(
             Clusters.at("127.0.0.1:7501", "registry-2.example.com:7501", "[fd00::3]:7501", "registry-4:80"),
@@ -83,7 +83,7 @@ class BrowserRulesTest {
     @CsvSource(
             nullValues = "-",
             value = {
-                // the page's origin, the address that it calls, whether it may change something there
+                // origin, requested authority, whether a write is allowed
                 "http://127.0.0.1:7501, 127.0.0.1:7501, true",
                 "https://127.0.0.1:7501, 127.0.0.1:7501, true",
                 "http://10.9.8.7:7501, 10.9.8.7:7501, true",
@@ -93,18 +93,18 @@ class BrowserRulesTest {
                 "http://registry-2.example.com:7501, registry-2.example.com:7501, true",
                 "http://registry-2.example.com:8080, registry-2.example.com:8080, true",
                 "http://registry-4, registry-4, true",
-                // another node's page, another port, another scheme
+                // another node, port or scheme
                 "http://127.0.0.1:7502, 127.0.0.1:7501, false",
                 "http://registry-2.example.com:7501, 127.0.0.1:7501, false",
                 "http://127.0.0.1, 127.0.0.1:7501, false",
                 "ftp://127.0.0.1:7501, 127.0.0.1:7501, false",
-                // a name of somebody else that was made to point here
+                // DNS rebinding and other foreign hosts
                 "http://rebound.example:7501, rebound.example:7501, false",
                 "http://127.0.0.1.example:7501, 127.0.0.1.example:7501, false",
                 "http://localhost.example:7501, localhost.example:7501, false",
                 "http://evil.example, 127.0.0.1:7501, false",
                 "http://a@127.0.0.1:7501, 127.0.0.1:7501, false",
-                // a sandbox, a file, nonsense
+                // sandboxed page, local file, malformed origins
                 "null, 127.0.0.1:7501, false",
                 "null, null, false",
                 "'', '', false",

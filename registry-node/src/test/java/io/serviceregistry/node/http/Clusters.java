@@ -4,11 +4,11 @@ import io.serviceregistry.node.config.ClusterConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import java.util.Map;
 
-/** Configurations of clusters, of which only the HTTP addresses matter. */
+/** Builds cluster configurations for tests in which only the members' HTTP addresses matter. */
 public final class Clusters {
     private Clusters() {}
 
-    /** One member for each address. */
+    /** Returns a configuration with one member for each address. */
     public static ClusterConfig at(String... httpAddresses) {
         StringBuilder yaml = new StringBuilder("cluster:\n  id: local\n  members:\n");
         for (int i = 0; i < httpAddresses.length; i++) {

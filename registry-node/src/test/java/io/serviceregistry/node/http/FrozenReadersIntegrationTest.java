@@ -12,7 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Readers who ask for much by HTTP and freeze: not even the end of their requests is taken. */
+/** Tests HTTP clients that request a large response and then stop reading completely, so that even a stream reset stays unread. */
 class FrozenReadersIntegrationTest {
     private final ManualClock clock = new ManualClock();
     private final ResponseBudget budget = ResponseBudgets.of(4 * ANSWER_BYTES, clock);

@@ -41,14 +41,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 
-/** A whole HTTP door on a loopback socket, with a log of one node behind the ports, and a client. Fields may be set at any time. */
+/** A real HTTP server on a loopback socket, backed by a fake single-node log, with a client. Tests may set the fields at any time. */
 public final class HttpDoor implements AutoCloseable {
     public static final LimitsConfig LIMITS =
             new LimitsConfig(100_000, 1_000_000, 20_000, 32 << 20, 1 << 20, 1_000, 1_000, 1_000);
 
     public final RecordingWrites log = new RecordingWrites();
     public final ManualReadiness readiness = new ManualReadiness();
-    /** Fails, if a test says so; else every barrier confirms this moment's view. */
+    /** The result of read barriers. A test may replace it to make reads fail; by default they see the current view. */
     public volatile CompletableFuture<CatalogView> barrier = new CompletableFuture<>();
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -72,7 +72,7 @@ public final class HttpDoor implements AutoCloseable {
         server.start();
     }
 
-    /** Opens a door with routes that a test makes of the use cases below. */
+    /** Starts a server with the routes that the test builds from this fixture's API operations. */
     public static HttpDoor open(Function<HttpDoor, HttpRoutes> routes) throws Exception {
         return open(ResponseBudgets.ample(), routes);
     }
@@ -131,7 +131,7 @@ public final class HttpDoor implements AutoCloseable {
         return server.port();
     }
 
-    /** Sends a request with a JSON body, or none if it is empty. */
+    /** Sends a request with a JSON body, or without a body if the string is empty. */
     public HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
         HttpRequest.Builder request = request(path);
         if (!body.isEmpty()) {
@@ -157,7 +157,7 @@ public final class HttpDoor implements AutoCloseable {
         return json.readTree(answer.body());
     }
 
-    /** Does not wait for the server's threads, which take two seconds to be sure that nothing comes any more. */
+    /** Closes the server without waiting for its threads, whose graceful shutdown takes two seconds. */
     @Override
     public void close() throws InterruptedException {
         server.close(Duration.ZERO);

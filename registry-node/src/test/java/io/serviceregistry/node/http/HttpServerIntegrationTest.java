@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The server itself, over real HTTP, whatever its routes. */
+/** Tests the route-independent behaviour of the HTTP server over real connections. */
 class HttpServerIntegrationTest {
     private static final LimitsConfig LIMITS =
             NodeConfigLoader.parse("""
@@ -163,10 +163,10 @@ class HttpServerIntegrationTest {
         stopped.get(10, TimeUnit.SECONDS);
     }
 
-    /** Else one sends a request over a connection that is just being closed, and its caller is told 502. */
+    /** If the node closed an idle connection first, a load balancer could send a request on it, and its client would get a 502. */
     @Test
     void loadBalancersCloseIdleConnectionsFirst() {
-        Duration google = Duration.ofMinutes(10); // others keep them for a minute
+        Duration google = Duration.ofMinutes(10); // other load balancers use one minute
         assertThat(server.idleTimeout()).isGreaterThan(google);
     }
 

@@ -10,9 +10,9 @@ import java.net.Socket;
 import java.util.Map;
 import java.util.Objects;
 
-/** Queries as scripts write them, and as Java's client would not send them. */
+/** Sends badly escaped query strings, which scripts produce but Java's HTTP client would reject. */
 public final class LooseQueries {
-    /** Values, and what they mean. */
+    /** Raw query values, mapped to their expected decoded text. */
     public static final Map<String, String> VALUES = Map.of(
             "disk+93%", "disk 93%",
             "5%,%2541%a", "5%,%41%a",
@@ -24,7 +24,7 @@ public final class LooseQueries {
 
     private LooseQueries() {}
 
-    /** The first line of the answer. */
+    /** Sends a raw PUT request and returns the status line of the response. */
     public static String put(int port, String target) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(60_000);

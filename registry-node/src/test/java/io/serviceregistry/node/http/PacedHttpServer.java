@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** An HTTP server on loopback for the time of one test. It has one path, whose answers count in the test's budget. */
+/** An HTTP server on loopback that runs for one test. Its only path returns a fixed-size response under the test's memory limit. */
 final class PacedHttpServer implements BeforeEachCallback, AfterEachCallback {
     private final HttpServer server;
 

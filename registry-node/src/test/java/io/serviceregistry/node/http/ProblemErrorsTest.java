@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What is a fault of a route, which is logged with its trace, and what callers do as they like. */
+/** Tests which exceptions are server errors, logged with a stack trace, and which are normal client behaviour. */
 class ProblemErrorsTest {
     private final ServiceRequestContext ctx = ServiceRequestContext.of(HttpRequest.of(HttpMethod.GET, "/v1/status"));
     private final ProblemErrors errors = new ProblemErrors();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of errors as HTTP tells it. */
+/** Tests the mapping of exceptions to HTTP error responses. */
 class ProblemsTest {
 
     @ParameterizedTest

@@ -7,7 +7,7 @@ import io.serviceregistry.node.testkit.Fuzz.NoRefusal;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is done to the target of a request before the HTTP library sees it. */
+/** Fuzzes the escaping that is applied to a request target before Armeria parses it. */
 class RawTargetsFuzzTest {
     @ParameterizedTest
     @ValueSource(strings = {"/v1/services/a;b/..%2e%FF/%2E./?c=..", "/v1/agent/check/pass/a?note=100%;..#%0A"})

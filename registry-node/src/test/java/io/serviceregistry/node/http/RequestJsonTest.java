@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Who writes JSON by hand is told where it is wrong, and why. */
+/** Tests that JSON syntax errors report their position and cause. */
 class RequestJsonTest {
-    /** In the table ¶ ends a line. */
+    /** Returns malformed bodies with their expected messages. In the table, ¶ stands for a line break. */
     static Stream<String[]> mistakes() {
         return """
                 {"a":1,} | line 1, column 8: nothing between a comma and }

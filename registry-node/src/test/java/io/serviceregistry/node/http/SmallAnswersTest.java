@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Many small answers on one connection of HTTP/2. */
+/** Tests the memory accounting of many small responses on one HTTP/2 connection. */
 class SmallAnswersTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final int BUDGET_BYTES = 8 << 20;

@@ -19,12 +19,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code EventSource} of browsers, as the WHATWG's HTML standard has it (9.2, server-sent events): it comes back after each end of a
- * stream and each broken connection, with the last id, after the time that the server named last; and it gives up for good at an answer
- * that is not 200 or no stream of events.
+ * An implementation of the browser's {@code EventSource} (WHATWG HTML, 9.2). When a stream ends or a connection breaks, it reconnects with
+ * the last event id after the server's latest {@code retry} delay. It stops permanently if a response is not a 200 event stream.
  */
 public final class StandardEventSource implements AutoCloseable {
-    /** An event that has data, the only ones that are told. */
+    /** A dispatched server-sent event. Events without data are not dispatched. */
     public record Event(String type, String data, String lastEventId) {}
 
     private final HttpClient client =
@@ -36,7 +35,7 @@ public final class StandardEventSource implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable InputStream stream;
     private volatile String lastEventId = "";
-    private volatile long reconnectionMillis = 100; // up to the browser, until the server says
+    private volatile long reconnectionMillis = 100; // browser-specific default, until the server sends a retry delay
 
     public StandardEventSource(String uri) {
         this.uri = URI.create(uri);
@@ -50,7 +49,7 @@ public final class StandardEventSource implements AutoCloseable {
                 connect();
             } while (failure.isEmpty() && !closed.await(reconnectionMillis, TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // closed
+            Thread.currentThread().interrupt(); // interrupted by close()
         }
     }
 
@@ -71,7 +70,7 @@ public final class StandardEventSource implements AutoCloseable {
             stream = answer.body();
             read(answer.body());
         } catch (IOException e) {
-            return; // broken: comes back
+            return; // the connection broke, so reconnect
         }
     }
 
@@ -106,7 +105,7 @@ public final class StandardEventSource implements AutoCloseable {
         }
     }
 
-    /** The next event of a type; others before it are passed over. */
+    /** Returns the next event of the given type, skipping others. */
     public Event next(String type) throws InterruptedException {
         for (Event next = poll(); ; next = poll()) {
             if (next.type().equals(type)) {
@@ -123,12 +122,12 @@ public final class StandardEventSource implements AutoCloseable {
         return next;
     }
 
-    /** Why it gave up for good; empty while it has not. */
+    /** Returns why the client stopped reconnecting, or an empty string if it has not stopped. */
     public String failure() {
         return failure;
     }
 
-    /** After which time it comes back. */
+    /** Returns the current reconnect delay in milliseconds. */
     public long reconnectionMillis() {
         return reconnectionMillis;
     }

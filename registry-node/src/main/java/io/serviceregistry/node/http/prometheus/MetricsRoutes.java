@@ -16,18 +16,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** The metrics of this node, for scrapers: {@code /metrics}, as text or as OpenMetrics, whichever is asked for. */
+/** Serves this node's metrics at {@code /metrics}, in the Prometheus text format or as OpenMetrics, depending on {@code Accept}. */
 public final class MetricsRoutes implements HttpRoutes {
     private final Administration administration;
     private final Function<String, Exposition> scrape;
     private final PageThread thread;
 
     /**
-     * The route of the metrics.
+     * Creates the route.
      *
-     * @param administration who may hear the status from it may see the metrics
-     * @param scrape makes the page that an {@code Accept} prefers
-     * @param executor where pages are made; it may refuse
+     * @param administration authorizes the request: a caller that may read the node's status may read its metrics
+     * @param scrape renders the metrics for an {@code Accept} header
+     * @param executor renders responses; may reject tasks
      */
     public MetricsRoutes(Administration administration, Function<String, Exposition> scrape, Executor executor) {
         this.administration = administration;

@@ -8,12 +8,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/** Makes long pages off the event loops, and refuses those that its executor has no room for. */
+/** Renders large responses for Prometheus off the event loops, and responds with 503 if the executor rejects the task. */
 record PageThread(Executor executor) {
     HttpResponse answer(Supplier<HttpResponse> page) {
         try {
             return HttpResponse.of(CompletableFuture.supplyAsync(page, executor));
-        } catch (RejectedExecutionException | OutOfMemoryError e) { // the latter of a pool that can start no thread
+        // A pool that cannot start a thread throws OutOfMemoryError.
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
             return Problem.of(
                             HttpStatus.SERVICE_UNAVAILABLE,
                             "OVERLOADED",

@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Instances as target groups: one for each endpoint, with its address and with all that relabelling may want to know. */
+/** Writes instances as Prometheus target groups: one per endpoint, with its address and with labels for relabelling. */
 final class TargetGroups {
     private static final String META = "__meta_registry_";
     private static final JsonFactory JSON = new JsonFactory();
 
     private TargetGroups() {}
 
-    /** Writes the list of all groups, in UTF-8. */
+    /** Writes the JSON array of all target groups in UTF-8. */
     static void write(Stream<InstanceView> instances, Optional<String> endpointName, OutputStream out)
             throws IOException {
         try (JsonGenerator json = JSON.createGenerator(out)) {
@@ -63,9 +63,9 @@ final class TargetGroups {
         labels.put("held", Boolean.toString(instance.held()));
         labels.put("endpoint_name", endpoint.name());
         labels.put("scheme", EndpointUri.of(endpoint.uri()).scheme());
-        // Commas at both ends, so that a rule can look for ,tag, wherever it is.
+        // The leading and trailing commas let a relabelling rule match ",tag," at any position.
         labels.put("tags", ',' + String.join(",", spec.tags()) + ',');
-        // Of keys that become the same label the first one counts.
+        // If several metadata keys map to the same label name, the first one wins.
         spec.metadata()
                 .forEach((key, value) -> labels.putIfAbsent("metadata_" + key.replaceAll("[^a-zA-Z0-9_]", "_"), value));
         return labels;

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What Prometheus asks for.
+ * The query parameters of a Prometheus service discovery request.
  *
- * @param endpoint the name of the only endpoint of each instance that is to be scraped
+ * @param endpoint if present, only endpoints with this name become scrape targets
  */
 record TargetParameters(InstancesQuery query, Optional<String> endpoint) {
     private static final String NAMESPACE = "namespace";
@@ -27,7 +27,7 @@ record TargetParameters(InstancesQuery query, Optional<String> endpoint) {
     private static final Map<String, Filter> FILTERS =
             Map.of("healthy", Filter.HEALTHY, "alive", Filter.ALIVE, "all", Filter.ALL);
 
-    /** Reads the parameters of a request; what is not understood is refused, as it was meant to leave something out. */
+    /** Parses the query parameters. Unknown ones are rejected, because ignoring a misspelled filter would return too many targets. */
     static TargetParameters read(QueryParams given) {
         for (String name : given.names()) {
             if (!NAMES.contains(name)) {

@@ -24,13 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * What there is to scrape: {@code /prometheus/sd}, the registered instances as Prometheus discovers targets by HTTP.
+ * Serves {@code /prometheus/sd}, which lists the registered instances for Prometheus HTTP service discovery.
  *
- * <p>Read from what this node has, so that scraping goes on without a majority. A node that does not know answers with an error,
- * and Prometheus goes on with the targets it has; an empty list would take them away.
+ * <p>It uses local reads, so that scraping continues without a quorum. A node without a usable view responds with an error, which makes
+ * Prometheus keep its current targets; an empty list would remove them.
  */
 public final class TargetRoutes implements HttpRoutes {
-    /** The estimate for the target groups of one instance. */
+    /** Estimated size of the target groups of one instance, in bytes. */
     private static final int INSTANCE_BYTES = 512;
 
     /** Prometheus accepts no other content type. */
@@ -40,7 +40,7 @@ public final class TargetRoutes implements HttpRoutes {
     private final Discovery discovery;
     private final PageThread thread;
 
-    /** The route to a use case; {@code executor} is where pages are made, and may refuse. */
+    /** Creates the route. {@code executor} renders the responses, and may reject tasks. */
     public TargetRoutes(Discovery discovery, Executor executor) {
         this.discovery = discovery;
         this.thread = new PageThread(executor);

@@ -1,6 +1,6 @@
 /**
- * What Prometheus asks of a node: its metrics, and what there is to scrape. Built on the same server as every other route, read by one
- * thread, and bounded: no scraper holds up those who discover.
+ * The endpoints for Prometheus: the node's metrics and HTTP service discovery. Responses are rendered on one dedicated thread with a
+ * bounded queue, so that scrapers cannot delay service lookups.
  */
 @NullMarked
 package io.serviceregistry.node.http.prometheus;

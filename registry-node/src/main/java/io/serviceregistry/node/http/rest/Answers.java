@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Answers as JSON: the names are those of the schema, 64-bit numbers are text, and what has its default value is there all the same,
- * so that nobody must know which fields go missing. Thread-safe.
+ * Prints protobuf responses as JSON, with the schema's field names and 64-bit numbers as strings. Fields with default values are included,
+ * so that clients need not handle their absence. Thread-safe.
  */
 final class Answers {
     private final JsonFormat.Printer withoutLeaseState;
@@ -52,12 +52,12 @@ final class Answers {
         }
     }
 
-    /** An answer whose instances, if any, are without lease state. */
+    /** Returns the JSON of a response whose instances, if any, have no lease state. */
     String withoutLeaseState(MessageOrBuilder message) {
         return print(withoutLeaseState, message);
     }
 
-    /** The same as they are sent, without a copy in between: an answer may be large. */
+    /** Returns a writer that prints the JSON directly into the response body, which avoids copying a large response. */
     ResponseBody.Writer body(MessageOrBuilder message, boolean withLeaseState) {
         return out -> {
             try (Writer text = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8))) {

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A method of the schema, and how it is called by HTTP.
+ * The mapping of a gRPC method to an HTTP method and path, from its {@code google.api.http} annotation.
  *
- * @param body true when a body holds whatever of the request is not in the path; else that is in the query
- * @param additional true when it is not the method's first one
+ * @param body true if the request fields that are not in the path come from the body, false if they come from the query
+ * @param additional true if this is one of the method's {@code additional_bindings}
  */
 record Binding(MethodDescriptor method, HttpMethod http, PathTemplate path, boolean body, boolean additional) {
     private static final String WHOLE = "*";
 
-    /** Those of a service, in its order; a method without annotation is not to be called by HTTP. */
+    /** Returns the bindings of a gRPC service in declaration order. Methods without an annotation are not exposed over HTTP. */
     static List<Binding> of(ServiceDescriptor service) {
         List<Binding> bindings = new ArrayList<>();
         for (MethodDescriptor method : service.getMethods()) {
@@ -48,12 +48,12 @@ record Binding(MethodDescriptor method, HttpMethod http, PathTemplate path, bool
         };
     }
 
-    /** True when it is the second of two ways to the same stream: one answer a request, instead of one without end. */
+    /** Returns true if this is the long-poll variant of a streaming method, with one response per request. */
     boolean polls() {
         return path.text().endsWith(":poll");
     }
 
-    /** A name of its own: another way to the same method is named by what it is about. */
+    /** Returns the unique OpenAPI operation id. An additional binding is named after its resource, as in {@code SetOverrideOfZone}. */
     String name() {
         if (polls()) {
             return "Poll" + method.getName();
@@ -67,7 +67,7 @@ record Binding(MethodDescriptor method, HttpMethod http, PathTemplate path, bool
         return subject.substring(0, 1).toUpperCase(Locale.ROOT) + subject.substring(1);
     }
 
-    /** Whether it changes anything. */
+    /** Returns whether the binding is a read or a write. */
     Kind kind() {
         return http == HttpMethod.GET ? Kind.READ : Kind.WRITE;
     }

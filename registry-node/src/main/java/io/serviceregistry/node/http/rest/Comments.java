@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The comments of the schema, which generated code does not have, by full names. */
+/** The comments of the {@code .proto} files by fully qualified name. The generated code does not include them. */
 final class Comments {
     private static final String SCHEMA = "/registry/schema.binpb";
 
@@ -25,7 +25,7 @@ final class Comments {
                 .forEach(file -> file.getSourceCodeInfo().getLocationList().forEach(location -> put(file, location)));
     }
 
-    /** Those that the schema was built with. */
+    /** Loads the comments from the descriptor set that was built with the schema. */
     static Comments ofSchema() {
         try (InputStream schema = Comments.class.getResourceAsStream(SCHEMA)) {
             if (schema == null) {
@@ -37,7 +37,7 @@ final class Comments {
         }
     }
 
-    /** The comment of what has this name; empty without one. */
+    /** Returns the comment of a schema element, or an empty string if it has none. */
     String of(String fullName) {
         return comments.getOrDefault(fullName, "");
     }
@@ -51,7 +51,7 @@ final class Comments {
         }
     }
 
-    /** What a path of {@code SourceCodeInfo} leads to: numbers of fields and places in them, by turns. */
+    /** Returns the name of the element at a {@code SourceCodeInfo} path, which alternates field numbers and indexes, or null. */
     private static @Nullable String name(FileDescriptorProto file, List<Integer> path) {
         if (path.size() != 2 && path.size() != 4) {
             return null;

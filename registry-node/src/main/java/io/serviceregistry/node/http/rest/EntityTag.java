@@ -21,34 +21,34 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The weak entity tag of an answer: a digest of what it says of the catalog, the same on every node.
+ * Computes the weak ETag of a response: a digest of its catalog content, which is the same on every node.
  *
- * <p>It leaves out the header, which says where the answer comes from. It is not made of the revision in there, as that moves with
- * every change of anything: readers of a service that nothing happens to would be sent it again and again.
+ * <p>The response header is excluded, because it identifies the node. The global revision is not used, because it changes with every write,
+ * and clients of an unchanged service would download it again and again.
  *
- * <p>That of a single instance ends with the revision at which it last changed, so that an update can be bound to it.
+ * <p>The ETag of a single instance ends with its modified revision, so that it can serve as the precondition of an update.
  */
 final class EntityTag {
-    private static final int BYTES = 16; // of 32: two answers that differ do not meet
+    private static final int BYTES = 16; // half of the SHA-256, enough to avoid collisions
 
-    /** Stands for whatever there is. */
+    /** The wildcard that matches any ETag. */
     static final String ANY = "*";
 
-    /** A revision that the registry never comes to. */
+    /** A revision that the registry never reaches, so a precondition with it always fails. */
     static final long OF_NO_INSTANCE = Long.MAX_VALUE;
 
     private static final Pattern OF_INSTANCE = Pattern.compile("(?:W/)?\"[\\w-]{22}\\.([1-9][0-9]{0,17})\"");
 
     private EntityTag() {}
 
-    /** Whether answers of a method have one: those from the catalog; what a node says of itself is another thing each time. */
+    /** Returns true if the method's responses have an ETag. Only catalog reads do; node status differs on every call. */
     static boolean concerns(Binding binding) {
         return binding.kind() == Kind.READ
                 && !binding.method().isServerStreaming()
                 && binding.method().getInputType().findFieldByName("read") != null;
     }
 
-    /** The tag of an answer, which must be without lease state. */
+    /** Returns the ETag of a response, which must not contain lease state. */
     static String of(String clusterId, Message answer) {
         Message.Builder content = answer.toBuilder();
         content.clearField(answer.getDescriptorForType().findFieldByName("header"));
@@ -70,13 +70,13 @@ final class EntityTag {
         return "W/\"" + Base64.getUrlEncoder().withoutPadding().encodeToString(half) + revision + '"';
     }
 
-    /** The revision of the instance that a tag is of; none when it is of something else. */
+    /** Returns the revision in the ETag of an instance, or empty for any other tag. */
     static OptionalLong revision(String tag) {
         Matcher matcher = OF_INSTANCE.matcher(tag);
         return matcher.matches() ? OptionalLong.of(Long.parseLong(matcher.group(1))) : OptionalLong.empty();
     }
 
-    /** The tags of a header, which may come more than once. */
+    /** Returns the ETags in a header, which may occur more than once. */
     static List<String> in(RequestHeaders headers, CharSequence name) {
         return headers.getAll(name).stream()
                 .flatMap(value -> Stream.of(value.split(",", -1)))
@@ -84,7 +84,7 @@ final class EntityTag {
                 .toList();
     }
 
-    /** Whether a tag is among those of an {@code If-None-Match}; compared weakly, as RFC 9110 has it for that header. */
+    /** Returns true if the tag matches an {@code If-None-Match} list, using weak comparison as RFC 9110 requires. */
     static boolean matches(List<String> ifNoneMatch, String tag) {
         return ifNoneMatch.stream()
                 .anyMatch(one -> one.equals(ANY) || opaque(one).equals(opaque(tag)));
@@ -98,7 +98,7 @@ final class EntityTag {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
+            throw new IllegalStateException(e); // every JDK supports SHA-256
         }
     }
 }

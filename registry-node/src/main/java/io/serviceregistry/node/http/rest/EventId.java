@@ -10,20 +10,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tracks where the reader of one watch can resume. As the id of an event, that point is {@code CLUSTER_ID@FOUNDING_ID:REVISION}, without
- * the founding id if the cluster has none.
+ * Tracks the point from which the client of a watch can resume. As a server-sent event id, it has the form
+ * {@code CLUSTER_ID@FOUNDING_ID:REVISION}. The bootstrap id ({@code FOUNDING_ID}) is omitted if the cluster has none.
  */
 final class EventId {
     private static final Pattern ID = Pattern.compile("(.+?)(?:@([0-9]{1,16}))?:([^:]+)");
 
     private volatile ResumePoint reached;
 
-    /** A resumed stream has no {@code synced} event, so the request names the cluster until the first bookmark. */
+    /** A resumed stream has no {@code synced} event, so the cluster's ids come from the request until the first bookmark. */
     EventId(WatchRequest request) {
         this.reached = request.getResume();
     }
 
-    /** Returns the point after an event, or empty if the reader has an incomplete state then. */
+    /** Returns the resume point after an event, or empty if the client's state is incomplete at that point. */
     Optional<ResumePoint> after(WatchResponse response) {
         ResponseHeader synced = response.getSynced().getHeader();
         ResumePoint.Builder next = switch (response.getContentCase()) {
@@ -55,7 +55,7 @@ final class EventId {
         return point.getClusterId() + founding + ':' + Long.toUnsignedString(point.getRevision());
     }
 
-    /** Parses the id that a reader sends in a header. */
+    /** Parses the event id that a client sends in a header. */
     static ResumePoint read(String header, String id) {
         Matcher parts = ID.matcher(id);
         if (!parts.matches()) {

@@ -9,27 +9,26 @@ import io.serviceregistry.node.service.RevisionInFutureException;
 import java.util.Optional;
 
 /**
- * Who reads a stream of events, and how it comes back.
+ * Controls when the client of a server-sent event stream reconnects.
  *
- * <p>The {@code EventSource} of browsers (WHATWG HTML, 9.2) comes back by itself when a stream ends or a connection breaks, after the time
- * that {@code retry} said last. At an answer other than 200 it gives up for good: a node that is only not ready yet must not say so by its
- * status. That it is one is known when it comes back, as it names the last id and accepts event streams. All others are told by the status,
- * as programs and proxies want it, which then try another node.
+ * <p>A browser's {@code EventSource} (WHATWG HTML, 9.2) reconnects by itself after the last {@code retry} delay, but stops permanently on
+ * any status other than 200. A temporary error must therefore not reach it as a status. It is recognized on reconnect, when it sends the
+ * last event id and accepts event streams. All other clients get the status, so that programs and proxies can try another node.
  *
- * @param isBack whether it is an {@code EventSource} that comes back
- * @param share this reader's of the time over which all are to come back, 0..1
+ * @param isBack true if the client is a reconnecting {@code EventSource}
+ * @param share the client's position in the interval over which reconnects are spread, 0..1
  */
 record EventSource(boolean isBack, double share) {
-    /** What it sends when it comes back, of its own accord. */
+    /** The header that an {@code EventSource} sends automatically when it reconnects. */
     static final String LAST_EVENT_ID = "last-event-id";
 
-    /** Who has lost a node has nothing from asking sooner, as that takes seconds to start. */
+    /** Minimum reconnect delay. An earlier attempt is useless, because a node takes seconds to restart. */
     static final int MIN_RETRY_MILLIS = 1_000;
 
-    /** Few come back over a second too. */
+    /** Minimum interval over which reconnects are spread, even if there are few clients. */
     static final int MIN_SPREAD_MILLIS = 1_000;
 
-    /** A node that refuses does not know how many it refuses. */
+    /** Interval over which rejected clients reconnect. It is fixed, because the node does not count rejected clients. */
     static final int REFUSED_SPREAD_MILLIS = 4_000;
 
     static EventSource of(RequestHeaders headers, double share) {
@@ -38,18 +37,18 @@ record EventSource(boolean isBack, double share) {
         return new EventSource(isBack, share);
     }
 
-    /** The line that says when to come back, when all are to do so over a time. */
+    /** Returns the {@code retry} line for this client, if all reconnects are spread over the given interval. */
     String retry(int spreadMillis) {
         return "retry: " + (MIN_RETRY_MILLIS + (int) (Math.max(spreadMillis, MIN_SPREAD_MILLIS) * share)) + '\n';
     }
 
-    /** The lines with which it comes back after a stream that could not begin; empty when it is to be told by the status. */
+    /** Returns the SSE lines that make the client reconnect after a rejected watch, or empty if it should get an error status. */
     Optional<String> afterRefusal(Throwable cause, HttpStatus status) {
         if (!isBack) {
             return Optional.empty();
         }
         if (Failures.cause(cause) instanceof RevisionInFutureException) {
-            // Its id is of a log that is not there any more. An empty one makes it forget that, and begin anew.
+            // The event id belongs to a log that no longer exists. An empty id clears it, which forces a full resync.
             return Optional.of("id:\n" + retry(REFUSED_SPREAD_MILLIS));
         }
         boolean waitingHelps = status.equals(HttpStatus.SERVICE_UNAVAILABLE)

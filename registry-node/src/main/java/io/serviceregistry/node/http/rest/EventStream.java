@@ -17,19 +17,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch as a stream of server-sent events.
+ * Sends one watch as a stream of server-sent events.
  *
- * <p>What ends it before the first event is an error of the request, but for readers who would not come back after one; later it is a
- * last event, named {@code error}. Thread-safe.
+ * <p>A failure before the first event becomes an HTTP error status, unless that would stop an {@code EventSource} from reconnecting.
+ * Otherwise it is sent as a final event named {@code error}. Thread-safe.
  */
 final class EventStream extends StreamedResponse {
-    /** For a reader to take what is left, once nothing more will come. */
+    /** Time that the client has to read the remaining events after the stream has ended. */
     private static final Duration LAST_EVENTS = Duration.ofSeconds(10);
 
     private static final ResponseHeaders HEADERS = ResponseHeaders.builder(HttpStatus.OK)
             .contentType(MediaType.EVENT_STREAM)
             .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
-            .set("x-accel-buffering", "no") // proxies that collect answers pass these on at once
+            .set("x-accel-buffering", "no") // disables response buffering in proxies such as nginx
             .build();
 
     private final Answers answers;

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A parameter that HTTP has and the schema has not.
+ * A query parameter or header of the REST API that has no field in the protobuf schema.
  *
- * @param type as JSON schemas name it
+ * @param type the JSON Schema type name
  */
 record Extra(String name, boolean inQuery, String type, String description) {
-    /** Those of a method. */
+    /** Returns the HTTP-only parameters of a binding. */
     static List<Extra> of(Binding binding) {
         List<Extra> extras = new ArrayList<>();
         if (LeaseState.concerns(binding)) {

@@ -12,14 +12,14 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Values of single fields, as paths and queries, and most of JSON, write them. */
+/** Parses scalar protobuf field values from their text in a path, a query or a JSON body. */
 final class FieldText {
     private static final BigInteger UINT64 = BigInteger.ONE.shiftLeft(64);
     private static final BigInteger UINT32 = BigInteger.ONE.shiftLeft(32);
 
     private FieldText() {}
 
-    /** The value of a field that is neither a message nor repeated; {@code path} names it in errors. */
+    /** Parses the value of a scalar field. {@code path} identifies the field in error messages. */
     static Object value(FieldDescriptor field, String path, String text) {
         return switch (field.getType()) {
             case STRING -> string(path, text);
@@ -33,7 +33,7 @@ final class FieldText {
         };
     }
 
-    /** Text that can be encoded: half a surrogate pair, which JSON can name, would be another text on the way. */
+    /** Rejects text with an unpaired surrogate, which JSON can express but UTF-8 encoding would corrupt. */
     static String string(String path, String text) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
             throw InvalidFieldException.noting(path, "text with half a surrogate pair", "Unicode text");
@@ -57,8 +57,8 @@ final class FieldText {
     }
 
     /**
-     * By its name, or by what follows the name of the type in it, in letters of any size; or by its number. The one of number 0 says
-     * nothing, and is printed by those who print every field.
+     * Parses an enum value from its number or its case-insensitive name, with or without the type prefix. The unspecified value 0 is
+     * accepted, because printers that include default values emit it.
      */
     private static EnumValueDescriptor constant(EnumDescriptor type, String path, String text) {
         String upper = text.toUpperCase(Locale.ROOT);
@@ -74,7 +74,7 @@ final class FieldText {
                 .orElseThrow(() -> new InvalidFieldException(path, text, "one of " + shortNames(type)));
     }
 
-    /** The constants that say something, as people write them. */
+    /** Returns the lower-case names of the enum values without the type prefix, omitting the unspecified value. */
     static List<String> shortNames(EnumDescriptor type) {
         return type.getValues().stream()
                 .filter(value -> value.getNumber() != 0)

@@ -11,13 +11,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * JSON to a message of the schema, by the rules of Protobuf's JSON, and stricter: whatever would be lost without a word is refused,
- * and every refusal names the field.
+ * Reads JSON into a protobuf message. It is stricter than Protobuf's JSON mapping: input that would be dropped silently is rejected, and
+ * every error names the field.
  */
 final class JsonBody {
     private JsonBody() {}
 
-    /** Reads a body into a request. */
     static void read(JsonNode body, Message.Builder request) {
         fill(request, "", object("body", body));
     }
@@ -84,9 +83,9 @@ final class JsonBody {
         }
         boolean right = switch (field.getJavaType()) {
             case STRING -> json.isTextual();
-            case BOOLEAN -> json.isBoolean() || json.isTextual(); // as JsonFormat of protobuf-java reads them
+            case BOOLEAN -> json.isBoolean() || json.isTextual(); // as in protobuf-java's JsonFormat
             default ->
-                json.isNumber() || json.isTextual(); // enumerations, and numbers, of which 64 bits are text in answers
+                json.isNumber() || json.isTextual(); // enums and numbers; 64-bit numbers are strings in responses
         };
         if (!right) {
             throw InvalidFieldException.noting(path, json.toString(), rule(field));

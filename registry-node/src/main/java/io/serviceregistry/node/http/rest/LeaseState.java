@@ -9,19 +9,19 @@ import io.serviceregistry.proto.v1.Instance;
 import java.util.List;
 
 /**
- * What each renewal changes in an instance: how many there were, and how long the lease still runs. By HTTP it is answered only to
- * those who ask for it, so that an answer stays the same for as long as the catalog does.
+ * Handles the REST option to include lease state: the renewal count and remaining time of an instance's lease. It is omitted by default, so
+ * that a response stays the same until the catalog changes.
  */
 final class LeaseState {
-    /** Asks for it. */
+    /** The query parameter that requests lease state. */
     static final String PARAMETER = "with_lease_state";
 
-    /** What gRPC has instead. */
+    /** The gRPC request field, which has the opposite meaning. */
     static final String OPPOSITE = "without_lease_state";
 
     private LeaseState() {}
 
-    /** Whether a method answers with instances. */
+    /** Returns true if the method's response contains instances. */
     static boolean concerns(Binding binding) {
         return !binding.method().isServerStreaming()
                 && binding.method().getOutputType().getFields().stream()
@@ -29,7 +29,7 @@ final class LeaseState {
                         .anyMatch(field -> field.getMessageType().equals(Instance.getDescriptor()));
     }
 
-    /** Whether a query asks for it. */
+    /** Returns true if the query requests lease state. */
     static boolean asked(QueryParams query) {
         List<String> values = query.getAll(PARAMETER);
         if (values.size() > 1) {
@@ -38,7 +38,7 @@ final class LeaseState {
         return !values.isEmpty() && FieldText.bool(PARAMETER, values.get(0));
     }
 
-    /** Spares the service the work, where the request can say so. */
+    /** Sets {@code without_lease_state} if the request has that field, so that the service does not compute the lease state. */
     static void leaveOut(Message.Builder request) {
         FieldDescriptor field = request.getDescriptorForType().findFieldByName(OPPOSITE);
         if (field != null) {
@@ -46,7 +46,7 @@ final class LeaseState {
         }
     }
 
-    /** Takes it out of an answer of a service that could not be asked to leave it out. */
+    /** Removes the lease state from the response of a method that has no option to omit it. */
     static Message without(Message answer) {
         if (answer instanceof GetInstanceResponse found) {
             Instance instance = found.getInstance().toBuilder()

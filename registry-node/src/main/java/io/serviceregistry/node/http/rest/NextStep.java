@@ -16,10 +16,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first step of a watch, which the answer to a long poll is: the changes that lead to the next state, or a snapshot with all its
- * parts. A bookmark is none: the last of them is the answer when there has been {@link #enough} waiting. Thread-safe.
+ * The response to a long poll: the first complete update of a watch, which is a set of changes or a snapshot with all its parts. If there
+ * is none when the wait has {@linkplain #enough elapsed}, the response is the latest bookmark. Thread-safe.
  *
- * <p>A large step is streamed. Its position is known only at the end, so it follows the responses.
+ * <p>A large update is streamed. Its resume point is known only at the end, so it follows the {@code responses} array in the JSON.
  */
 final class NextStep extends StreamedResponse {
     private static final ResponseHeaders HEADERS = ResponseHeaders.builder(HttpStatus.OK)
@@ -27,13 +27,13 @@ final class NextStep extends StreamedResponse {
             .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
             .build();
 
-    /** About the memory that a watch reserves for one part. */
+    /** Buffer size above which the response is streamed. Roughly the memory that a watch reserves for one part. */
     private static final int MAX_BUFFERED_CHARS = 8 << 10;
 
     private final Answers answers;
     private final EventId ids;
 
-    /** The parts that have not been written yet, each after a comma. */
+    /** The JSON of the parts that have not been written yet, each preceded by a comma. */
     private String buffered = "";
 
     private @Nullable WatchResponse bookmark;
@@ -46,7 +46,7 @@ final class NextStep extends StreamedResponse {
         this.ids = ids;
     }
 
-    /** Answers with what there is, unless parts of a step are missing still. */
+    /** Ends the wait and responds with the latest bookmark, unless an update is partially received. */
     synchronized void enough() {
         waitedEnough = true;
         answerWithBookmark();
@@ -63,7 +63,7 @@ final class NextStep extends StreamedResponse {
     public synchronized void next(Message message) {
         WatchResponse next = (WatchResponse) message;
         if (done) {
-            return; // what came in the meantime is asked for by the next poll
+            return; // the next poll fetches later changes
         }
         if (next.hasBookmark()) {
             bookmark = next;
@@ -104,7 +104,8 @@ final class NextStep extends StreamedResponse {
         if (!isStarted()) {
             respond(Problems.response(why, Kind.READ).toHttpResponse());
         } else if (!done) {
-            response().abort(); // the status has been sent, so only a broken response can report the error
+            // The status has been sent, so aborting the response is the only way to report the error.
+            response().abort();
         }
         done = true;
     }

@@ -5,11 +5,11 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import io.serviceregistry.node.service.InvalidFieldException;
 
-/** Fields of which a request may have one: the last would win without a word. */
+/** Rejects requests that set several fields of a protobuf {@code oneof}, where the last one would otherwise win silently. */
 final class OneOfs {
     private OneOfs() {}
 
-    /** Lets a message be filled part by part. */
+    /** Rejects the field if another field of its {@code oneof} is set. The field itself may be set, so it can be filled in steps. */
     static void requireNoOther(Message.Builder holder, FieldDescriptor field, String path) {
         if (!holder.hasField(field)) {
             requireFree(holder, field, path);

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The description of the HTTP port as OpenAPI 3.1. The REST API is made of the schema, its annotations and its comments: it cannot say
- * what is not so. The other routes are described by {@code openapi/routes.yaml}.
+ * Builds the OpenAPI 3.1 document of the HTTP port. The REST API is generated from the protobuf schema, its annotations and its comments,
+ * so it cannot drift from the implementation. The other routes come from {@code openapi/routes.yaml}.
  */
 final class OpenApi {
     private static final String INFO =
@@ -43,13 +43,13 @@ final class OpenApi {
                 .put("scheme", "bearer");
         ArrayNode security = document.putArray("security");
         security.addObject().putArray("token");
-        security.addObject(); // or none, while the registry is open
+        security.addObject(); // the token is optional while access control is not enforced
         addOtherRoutes(document);
     }
 
     private static void addOtherRoutes(ObjectNode document) {
         try (InputStream yaml = OpenApi.class.getResourceAsStream("/openapi/routes.yaml")) {
-            // Merges: the paths, and the components of each kind, become more.
+            // Merges the paths and components of the YAML file into the document.
             new YAMLMapper().readerForUpdating(document).readValue(yaml);
         } catch (IOException e) {
             throw new IllegalStateException(e);
@@ -167,7 +167,6 @@ final class OpenApi {
         return problem;
     }
 
-    /** The document. */
     @Override
     public String toString() {
         return document.toPrettyString();

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The fields of a request that a path or a query can hold: single values, named by the way to them, such as {@code
- * read.consistency}; and lists of them, by naming one as often as there are values.
+ * The scalar fields of a protobuf request that a URL path or query can set, by dotted name such as {@code read.consistency}. A repeated
+ * field is set by repeating the parameter.
  */
 final class Parameters {
     private final Map<String, List<FieldDescriptor>> ways = new LinkedHashMap<>();
@@ -35,18 +35,18 @@ final class Parameters {
         }
     }
 
-    /** All their names, in the order of the schema. */
+    /** Returns all parameter names, in schema order. */
     Set<String> names() {
         return ways.keySet();
     }
 
-    /** The field that one of the names stands for. */
+    /** Returns the protobuf field of a parameter. */
     FieldDescriptor field(String name) {
         List<FieldDescriptor> way = way(name);
         return way.get(way.size() - 1);
     }
 
-    /** True when a request that has one of them can have another: not when they are different alternatives of a choice. */
+    /** Returns true if a request can have both parameters, that is, unless they are different alternatives of a {@code oneof}. */
     boolean goTogether(String name, String other) {
         FieldDescriptor first = way(name).get(0);
         FieldDescriptor second = way(other).get(0);
@@ -55,7 +55,7 @@ final class Parameters {
                 || !first.getRealContainingOneof().equals(second.getRealContainingOneof());
     }
 
-    /** Puts into a request what was given for one of them. */
+    /** Sets a field of the request from the values of its query parameter. */
     void set(Message.Builder request, String name, List<String> values) {
         List<FieldDescriptor> way = way(name);
         FieldDescriptor field = way.get(way.size() - 1);
@@ -74,7 +74,7 @@ final class Parameters {
         }
     }
 
-    /** Puts into a request what the path says; a body may say the same, and nothing else. */
+    /** Sets a field of the request from a path variable. Rejects the request if the body has set a different value. */
     void setFromPath(Message.Builder request, String name, String value) {
         List<FieldDescriptor> way = way(name);
         FieldDescriptor field = way.get(way.size() - 1);

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A path of the annotations: each segment is a word, or stands for a field of the request, such as <code>{key.service}</code>. */
+/** The path of a {@code google.api.http} annotation. Each segment is a literal or a request field, such as <code>{key.service}</code>. */
 record PathTemplate(String text) {
     private static boolean isVariable(String segment) {
         return segment.startsWith("{");
@@ -21,7 +21,7 @@ record PathTemplate(String text) {
         return path.split("/", -1);
     }
 
-    /** The same for templates that match the same paths, and a pattern of the HTTP library. */
+    /** Returns the Armeria route pattern, which is equal for templates that match the same paths. */
     String shape() {
         List<String> shape = new ArrayList<>();
         for (String segment : segments(text)) {
@@ -30,7 +30,7 @@ record PathTemplate(String text) {
         return String.join("/", shape);
     }
 
-    /** As people read it: a variable is named by the last part of its field, as equal paths must have equal names. */
+    /** Returns the path for OpenAPI. Variables use the last part of their field name, because equivalent paths must have equal names. */
     String plain() {
         List<String> plain = new ArrayList<>();
         for (String segment : segments(text)) {
@@ -39,12 +39,12 @@ record PathTemplate(String text) {
         return String.join("/", plain);
     }
 
-    /** The name of a variable. */
+    /** Returns the variable name for a field: the last part of its dotted name. */
     static String plain(String field) {
         return field.substring(field.lastIndexOf('.') + 1);
     }
 
-    /** The fields that it names, in their order. */
+    /** Returns the field names of the path variables, in order. */
     List<String> fields() {
         List<String> fields = new ArrayList<>();
         for (String segment : segments(text)) {
@@ -56,9 +56,9 @@ record PathTemplate(String text) {
     }
 
     /**
-     * The values of its fields in a path that matches.
+     * Returns the values of the path variables by field name.
      *
-     * @param rawPath still encoded, so that a slash within a value is not the end of it
+     * @param rawPath a matching path, still percent-encoded, so that a slash within a value is not a separator
      */
     Map<String, String> values(String rawPath) {
         String[] mine = segments(text);

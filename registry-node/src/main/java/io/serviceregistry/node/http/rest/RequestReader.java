@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Reads HTTP requests of one method into requests of the schema. Whatever it does not understand it refuses: what a caller says and
- * nobody heeds is a caller who is misled.
+ * Converts the HTTP requests of one REST binding to protobuf requests. Unknown parameters and fields are rejected, because ignoring them
+ * would mislead the caller.
  */
 final class RequestReader {
     private static final Pattern AFTER_UNDERSCORE = Pattern.compile("_([a-z0-9])");
@@ -40,7 +40,7 @@ final class RequestReader {
             inQuery.addAll(parameters.names());
             inQuery.removeAll(binding.path().fields());
             binding.path().fields().forEach(taken -> inQuery.removeIf(name -> !parameters.goTogether(taken, name)));
-            inQuery.remove(LeaseState.OPPOSITE); // what is asked for has one name
+            inQuery.remove(LeaseState.OPPOSITE); // REST has only with_lease_state
             if (binding.polls()) {
                 inQuery.removeIf(name -> name.startsWith("resume."));
             }
@@ -53,14 +53,14 @@ final class RequestReader {
         return AFTER_UNDERSCORE.matcher(name).replaceAll(found -> found.group(1).toUpperCase(Locale.ROOT));
     }
 
-    /** A query under the names of the schema, which may be written as JSON has them: {@code leaseId}. */
+    /** Returns the query parameters with camel-case names such as {@code leaseId} converted to the schema's field names. */
     QueryParams query(ServiceRequestContext ctx) {
         QueryParamsBuilder query = QueryParams.builder();
         ctx.queryParams().forEach((name, value) -> query.add(byOtherName.getOrDefault(name, name), value));
         return query.build();
     }
 
-    /** The names that a query may have. */
+    /** Returns the names of the allowed query parameters. */
     Set<String> inQuery() {
         return inQuery;
     }
@@ -69,7 +69,7 @@ final class RequestReader {
         return parameters;
     }
 
-    /** What is wrong with the kind of body that came, if anything is. */
+    /** Returns a 415 problem if the content type is unsupported. Throws if there is a body although the binding has none. */
     Optional<Problem> wrongBody(AggregatedHttpRequest request) {
         if (request.content().isEmpty()) {
             return Optional.empty();
@@ -89,12 +89,12 @@ final class RequestReader {
         }
     }
 
-    /** Fills a request that has no body; what breaks a rule is an {@link InvalidFieldException}. */
+    /** Fills a request from the path and query. Throws {@link InvalidFieldException} if they are invalid. */
     void read(String rawPath, QueryParams query, Message.Builder request) {
         read(rawPath, query, MissingNode.getInstance(), request);
     }
 
-    /** The same with a body, unless it is missing. */
+    /** Fills a request from the path, the query and the body, which may be a missing node. */
     void read(String rawPath, QueryParams query, JsonNode body, Message.Builder request) {
         Map<String, String> path = binding.path().values(rawPath);
         for (String name : query.names()) {

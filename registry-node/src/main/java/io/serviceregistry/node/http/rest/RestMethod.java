@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Serves one method that answers once. */
+/** Serves one unary gRPC method over REST. */
 final class RestMethod implements HttpService {
     private final Binding binding;
     private final RequestReader reader;
@@ -34,7 +34,7 @@ final class RestMethod implements HttpService {
     private final Executor executor;
     private final boolean tagged;
 
-    /** {@code executor} is where answers become JSON, which takes its time when they are large. */
+    /** Responses are serialized on {@code executor}, because printing a large one as JSON is slow. */
     RestMethod(Binding binding, SchemaCalls calls, Answers answers, String clusterId, Executor executor) {
         this.binding = binding;
         this.reader = new RequestReader(binding);
@@ -72,7 +72,8 @@ final class RestMethod implements HttpService {
         }
         return calls.call(HttpCallers.of(ctx), BudgetedResponses.reservation(ctx), binding.method(), message.build())
                 .thenApplyAsync(
-                        // For who has gone or waited too long nothing is made: it would hold up the answers of others.
+                        // Skips serialization if the client has disconnected or timed out, so that it does not delay
+                        // other responses.
                         answer -> ctx.log().isComplete()
                                 ? HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE)
                                 : response(ctx, request.headers(), answer.get(), withLeaseState),
@@ -80,7 +81,7 @@ final class RestMethod implements HttpService {
                 .exceptionally(failure -> problem(failure, conditional));
     }
 
-    /** A conflict with what the headers ask for has a status of its own. */
+    /** Returns the error response. A conflict becomes 412 if the request had a precondition header. */
     private HttpResponse problem(Throwable thrown, boolean conditional) {
         Problem problem = Problems.of(thrown, binding.kind());
         boolean failed = conditional && problem.status().equals(HttpStatus.CONFLICT);

@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The paths of the public API, as the schema's annotations have them. */
+/** The routes of the REST API, derived from the HTTP annotations of the protobuf schema. */
 public final class RestRoutes implements HttpRoutes {
     static final List<ServiceDescriptor> SERVICES = Stream.of(
                     Registration.getDescriptor(),
@@ -38,10 +38,10 @@ public final class RestRoutes implements HttpRoutes {
     private @Nullable CompletableFuture<HttpData> openApi;
 
     /**
-     * The paths to some services.
+     * Creates the routes.
      *
-     * @param executor where answers become JSON; nothing may hold it up
-     * @param random spreads over time those who come back when they lose this node; thread-safe
+     * @param executor serializes responses to JSON; must not be blocked by other work
+     * @param random adds jitter to the reconnect delays of watch clients; must be thread-safe
      */
     public RestRoutes(SchemaCalls calls, String clusterId, Executor executor, RandomGenerator random) {
         this.calls = calls;
@@ -50,7 +50,7 @@ public final class RestRoutes implements HttpRoutes {
         this.random = random;
     }
 
-    /** Every method that can be called by HTTP, as often as it can. */
+    /** Returns all HTTP bindings of all methods of the public API. */
     static List<Binding> bindings() {
         return SERVICES.stream()
                 .flatMap(service -> Binding.of(service).stream())
@@ -72,7 +72,7 @@ public final class RestRoutes implements HttpRoutes {
         }
     }
 
-    /** Built for the first request, off the event loop: it takes a tenth of a second. */
+    /** Returns the OpenAPI document. It is built on the first request, off the event loop, because that takes about 100 ms. */
     private synchronized CompletableFuture<HttpData> openApi(Executor builder) {
         if (openApi == null) {
             openApi = CompletableFuture.supplyAsync(() -> HttpData.ofUtf8(new OpenApi(bindings()).toString()), builder);
@@ -80,7 +80,7 @@ public final class RestRoutes implements HttpRoutes {
         return openApi;
     }
 
-    /** It is known by the name of the method of the schema, whichever door it takes. */
+    /** Returns the handler of a binding. Its metrics use the name of the gRPC method, as they do for gRPC. */
     private HttpService service(Binding binding, Answers answers) {
         HttpService service = unnamed(binding, answers);
         String name = binding.method().getName();
@@ -99,7 +99,7 @@ public final class RestRoutes implements HttpRoutes {
                 : new RestMethod(binding, calls, answers, clusterId, executor);
     }
 
-    /** A colon within a path is no variable. */
+    /** Marks a path without variables as exact, so that Armeria does not treat a colon in it as a variable. */
     private static String pattern(String shape) {
         return shape.contains("{") ? shape : "exact:" + shape;
     }

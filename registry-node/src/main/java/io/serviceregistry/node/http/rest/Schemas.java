@@ -8,7 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 
-/** The messages of the schema as JSON schemas: those that something refers to. */
+/** Converts protobuf messages and enums to JSON schemas for OpenAPI. Only referenced types are included. */
 final class Schemas {
     private static final long MAX_UINT32 = 0xFFFF_FFFFL;
 
@@ -19,12 +19,12 @@ final class Schemas {
         this.comments = comments;
     }
 
-    /** All that were referred to so far, by their names. */
+    /** Returns the schemas of all types referenced so far, by name. */
     ObjectNode all() {
         return all;
     }
 
-    /** A reference to a message. */
+    /** Returns a {@code $ref} to the schema of a message, and adds that schema if it is new. */
     ObjectNode reference(Descriptor message) {
         String name = name(message);
         if (!all.has(name)) {
@@ -74,12 +74,12 @@ final class Schemas {
         return reference(name);
     }
 
-    /** That of the schema, unless it would hide a name that every Java file has: generated clients have a class for each. */
+    /** Returns the protobuf name, unless it would shadow a {@code java.lang} class in a generated Java client. */
     private static String name(GenericDescriptor type) {
         return type.getName().equals("Override") ? "StatusOverride" : type.getName();
     }
 
-    /** A field as a parameter. */
+    /** Returns the JSON schema of a field that is used as a path or query parameter. */
     ObjectNode parameter(FieldDescriptor field) {
         ObjectNode schema = single(field);
         if (field.getJavaType() == JavaType.ENUM) {
@@ -94,7 +94,7 @@ final class Schemas {
         return list;
     }
 
-    /** 64 bits are text, as numbers of that size get lost in many a reader of JSON. */
+    /** Returns the schema of a scalar. 64-bit numbers are strings, because many JSON parsers lose precision on them. */
     private static ObjectNode single(FieldDescriptor field) {
         return switch (field.getJavaType()) {
             case BOOLEAN -> type("boolean");

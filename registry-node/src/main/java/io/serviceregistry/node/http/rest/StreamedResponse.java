@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response of a watch, written one part at a time. It is ready for the next part when the previous one has been written to the socket, so a
- * slow reader holds one part; the rest waits in the change log. Thread-safe.
+ * The HTTP response of a watch, with backpressure. It is ready for the next part when the previous one has been written to the socket, so a
+ * slow client uses the memory of one part; the rest waits in the change log. Thread-safe.
  */
 abstract class StreamedResponse implements SchemaCalls.Reader {
     final ServiceRequestContext ctx;
@@ -35,7 +35,7 @@ abstract class StreamedResponse implements SchemaCalls.Reader {
         return response;
     }
 
-    /** Called once, on the event loop of the request, with the stream that this object reads. */
+    /** Attaches the watch stream that feeds this response. Called once, on the event loop of the request. */
     void begin(SchemaCalls.Stream opened) {
         stream = opened;
         var unused = response.whenComplete().handle((done, failure) -> {
@@ -67,7 +67,7 @@ abstract class StreamedResponse implements SchemaCalls.Reader {
         started.complete(whole);
     }
 
-    /** Writes a part, after the headers if it is the first. A part for a reader that has gone is dropped. */
+    /** Writes a part, preceded by the headers if it is the first. The part is dropped if the client has disconnected. */
     void write(String part, boolean last) {
         HttpResponseWriter out = writer;
         if (out == null) {
@@ -89,7 +89,8 @@ abstract class StreamedResponse implements SchemaCalls.Reader {
             out.close();
             return;
         }
-        // A part is consumed before it is written. This marker, which is never sent, is consumed after that.
+        // Armeria consumes a part before writing it, but consumes this empty marker, which is never sent, only
+        // afterwards.
         unused = out.tryWrite(HttpData.empty());
         Reservation reservation = BudgetedResponses.reservation(ctx);
         var unusedToo = out.whenConsumed().thenRun(() -> {

@@ -24,7 +24,7 @@ final class WatchEvents implements HttpService {
     private final Answers answers;
     private final RandomGenerator random;
 
-    /** {@code random} spreads the readers that come back. */
+    /** {@code random} adds jitter to the reconnect delays of clients. */
     WatchEvents(Binding binding, SchemaCalls calls, Answers answers, RandomGenerator random) {
         this.binding = binding;
         this.reader = new RequestReader(binding);
@@ -46,7 +46,7 @@ final class WatchEvents implements HttpService {
             return Problems.response(e, Kind.READ).toHttpResponse();
         }
         ObservedRequests.openEnded(ctx);
-        ctx.clearRequestTimeout(); // it ends when its reader goes, or takes nothing
+        ctx.clearRequestTimeout(); // the stream ends when the client disconnects or stops reading
         EventStream stream = new EventStream(
                 ctx,
                 answers,
@@ -63,7 +63,8 @@ final class WatchEvents implements HttpService {
         reader.read(ctx.rawPath(), reader.query(ctx), message);
         String last = request.headers().get(EventSource.LAST_EVENT_ID, "");
         if (!last.isEmpty() && message instanceof WatchRequest.Builder watch) {
-            watch.setResume(EventId.read(EventSource.LAST_EVENT_ID, last)); // newer than what the address says
+            // Last-Event-ID is newer than a resume point in the URL.
+            watch.setResume(EventId.read(EventSource.LAST_EVENT_ID, last));
         }
         return message.build();
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Serves watches by long polls: each request opens a watch, and ends it with the first step. */
+/** Serves watches by long polling: each request opens a watch and closes it after the first complete update. */
 final class WatchPoll implements HttpService {
     static final String AFTER = "after";
     static final String CLUSTER_ID = "cluster_id";
@@ -33,12 +33,12 @@ final class WatchPoll implements HttpService {
     private static final Pattern TIME = Pattern.compile("(\\d{1,6})(ms|s)");
     private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
-    /** Before the 50 seconds that HAProxy is usually told to wait for a server, and the 60 of nginx and of load balancers. */
+    /** Longest actual wait of a poll. It is below the usual server timeouts of HAProxy (50 s), nginx and load balancers (60 s). */
     private static final Duration LONGEST = Duration.ofSeconds(45);
 
     private static final String DEFAULT_WAIT = "30s";
 
-    /** For the watch to begin, which may have to wait for a majority. */
+    /** Time allowed for the watch to start, which may require a quorum. */
     private static final Duration BEGIN = Duration.ofSeconds(15);
 
     private final Binding binding;
@@ -111,7 +111,7 @@ final class WatchPoll implements HttpService {
         return values.isEmpty() ? absent : values.get(0);
     }
 
-    /** How long to wait at most, whatever the caller would like. */
+    /** Parses the {@code wait} parameter, and caps it at 45 s. */
     static Duration wait(String text) {
         Matcher time = TIME.matcher(text);
         if (time.matches()) {

@@ -11,8 +11,8 @@ import io.serviceregistry.node.service.InvalidFieldException;
 import java.util.List;
 
 /**
- * The conditions of HTTP on writes, in the fields of the schema that say the same: they are judged where the write is applied, not before,
- * and an attempt that comes again has the outcome of the first. Whatever no field says exactly is refused.
+ * Translates HTTP precondition headers to the equivalent request fields. They are thus evaluated when the write is applied, and a retry
+ * gets the outcome of the first attempt. A header without an exact equivalent is rejected.
  */
 final class WriteCondition {
     private static final String EXPECTED_REVISION = "expected_revision";
@@ -22,17 +22,17 @@ final class WriteCondition {
 
     private WriteCondition() {}
 
-    /** Whether {@code If-Match} can be said to a method by the tag of an instance. */
+    /** Returns true if the method supports {@code If-Match} with the ETag of an instance. */
     static boolean takesIfMatch(Binding binding) {
         return binding.method().getInputType().findFieldByName(EXPECTED_REVISION) != null;
     }
 
-    /** Whether {@code If-None-Match: *} can be said to a method. */
+    /** Returns true if the method supports {@code If-None-Match: *}. */
     static boolean takesIfNoneMatch(Binding binding) {
         return binding.method().getInputType().findFieldByName(IF_ABSENT) != null;
     }
 
-    /** Puts the conditions of a request into its message; true when there are any that it can fail by. */
+    /** Copies the precondition headers into the request message. Returns true if it set a precondition that can fail. */
     static boolean read(Binding binding, RequestHeaders headers, Message.Builder request) {
         if (binding.kind() == Kind.READ) {
             return false;
@@ -57,7 +57,7 @@ final class WriteCondition {
         return !noneMatch.isEmpty() || (!match.isEmpty() && !matchesAny);
     }
 
-    /** All that {@code If-Match: *} asks for: these are answered 404 without it. */
+    /** Returns true if the method responds with 404 for a missing resource anyway, which satisfies {@code If-Match: *}. */
     private static boolean changesOnlyWhatIsThere(Binding binding) {
         return binding.http() == HttpMethod.PATCH || binding.http() == HttpMethod.DELETE;
     }

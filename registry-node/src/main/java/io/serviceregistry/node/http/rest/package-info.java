@@ -1,7 +1,7 @@
 /**
- * The public API as REST and JSON, derived from the schema: paths, parameters and bodies are those of its {@code google.api.http}
- * annotations, and every call goes to the service that answers gRPC. A method that is annotated is served here, and described at {@code
- * /openapi.json}, without a line of code; watches alone, which HTTP has no one form for, have classes of their own.
+ * The public API as REST and JSON. Paths, parameters and bodies are derived from the {@code google.api.http} annotations of the protobuf
+ * schema, and every call goes to the gRPC service implementation. An annotated method is served and listed in {@code /openapi.json} without
+ * further code. Only watches have handlers of their own, for server-sent events and long polling.
  */
 @NullMarked
 package io.serviceregistry.node.http.rest;

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Puts instances in the {@link Order} that a caller asks for. Thread-safe.
+ * Sorts instances into the requested {@link Order} for load balancing. Thread-safe.
  *
- * <p>Whose turn it is, each node counts for itself and for each service: callers that are spread over several nodes are still served in
- * turn by each. A service that nobody has asked about for long, while many others were, begins anew.
+ * <p>Each node keeps its own round-robin counter per service, so clients that are spread over several nodes still get a rotation from each.
+ * The least recently used counter is evicted, and then restarts at zero.
  */
 final class Balancer {
-    /** About a megabyte. */
+    /** Maximum number of round-robin counters. They take about a megabyte. */
     static final int MAX_SERVICES = 10_000;
 
     private record Drawn(double place, InstanceView instance) {}
@@ -31,12 +31,12 @@ final class Balancer {
         }
     };
 
-    /** {@code random} is used by many threads at once. */
+    /** {@code random} must be thread-safe. */
     Balancer(RandomGenerator random) {
         this.random = random;
     }
 
-    /** The same instances in another order. */
+    /** Returns the instances, which are given sorted by id, in the requested order. */
     List<InstanceView> arrange(ServiceKey service, List<InstanceView> byId, Order order) {
         if (byId.size() < 2) {
             return byId;
@@ -61,7 +61,7 @@ final class Balancer {
         return arranged;
     }
 
-    /** A race in which each arrives after an exponential time of a rate that is its weight: the first is drawn by weight. */
+    /** Shuffles by giving each instance an exponential rank with its weight as the rate, so it is first in proportion to its weight. */
     private List<InstanceView> drawn(List<InstanceView> byId, boolean byWeight) {
         return byId.stream()
                 .map(each -> new Drawn(-Math.log(1 - random.nextDouble()) / weight(each, byWeight), each))

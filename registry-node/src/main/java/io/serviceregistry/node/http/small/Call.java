@@ -13,19 +13,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The frame of every call: whatever a use case throws, at once or later, becomes an answer. */
+/** Builds the responses of the simple HTTP API. Synchronous and asynchronous failures of an operation become error responses. */
 final class Call {
     private Call() {}
 
-    /** Answers with what a use case comes to. */
+    /** Runs an API operation and returns its response, or the error response if it fails. */
     static HttpResponse answer(Kind kind, Supplier<CompletableFuture<HttpResponse>> call) {
         return HttpResponse.of(
                 guarded(call, failure -> Problems.response(failure, kind).toHttpResponse()));
     }
 
-    /** Reads a body and answers with what a use case that takes it comes to. Every such call is a write. */
+    /** Parses the JSON body, passes it to a write operation, and returns the response. */
     static HttpResponse answerBody(HttpRequest request, Function<JsonBody, CompletableFuture<HttpResponse>> call) {
-        // A body that is too large, or ends too early, is the server's to answer.
+        // The server's error handler responds if the body is too large or truncated.
         return HttpResponse.of(request.aggregate()
                 .thenCompose(body -> RequestJson.wrongType(body)
                         .map(problem -> CompletableFuture.completedFuture(
@@ -36,7 +36,7 @@ final class Call {
                                         Problems.response(failure, Kind.WRITE).toHttpResponse()))));
     }
 
-    /** The same call, whose failures become answers. */
+    /** Runs the call and maps any failure, thrown or asynchronous, to a response. */
     static CompletableFuture<HttpResponse> guarded(
             Supplier<CompletableFuture<HttpResponse>> call, Function<Throwable, HttpResponse> onFailure) {
         CompletableFuture<HttpResponse> answer;

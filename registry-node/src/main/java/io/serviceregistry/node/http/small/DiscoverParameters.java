@@ -15,20 +15,19 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What a caller asks of the instances of a service: {@code order}, {@code limit}, {@code tag}, {@code meta.*} and {@code consistency}.
- * Other parameters mean nothing here.
+ * The query parameters of a lookup in the simple HTTP API: {@code order}, {@code limit}, {@code tag}, {@code meta.*} and
+ * {@code consistency}. Other parameters are ignored.
  *
- * @param limit the most instances, once they are in order
+ * @param limit the maximum number of instances, applied after ordering
  */
 record DiscoverParameters(ServiceQuery query, Order order, int limit) {
-    /** The parameters that choose among the instances. */
+    /** The names of the parameters that filter instances, for error messages. */
     static final String SELECTING = "tag, meta.*";
 
     private static final String META = "meta.";
     private static final int MAX_LIMIT = 100_000;
     private static final Map<String, Level> LEVELS = Map.of("linearizable", Level.LINEARIZABLE, "local", Level.LOCAL);
 
-    /** Reads the parameters of a request. */
     static DiscoverParameters read(String service, QueryParams parameters) {
         ServiceQuery query = new ServiceQuery(
                 new ServiceKey("", service),
@@ -65,7 +64,7 @@ record DiscoverParameters(ServiceQuery query, Order order, int limit) {
         return Integer.parseInt(given);
     }
 
-    /** A selector with one term for each tag and each pair of metadata; all must hold. */
+    /** Returns a selector with one term for each tag and metadata parameter. An instance must match all terms. */
     private static String selector(QueryParams parameters) {
         List<String> terms = new ArrayList<>();
         parameters.forEach((name, value) -> {
@@ -78,7 +77,7 @@ record DiscoverParameters(ServiceQuery query, Order order, int limit) {
         return String.join(",", terms);
     }
 
-    /** What a selector cannot say must not be taken for a part of its grammar. */
+    /** Rejects text that would be parsed as selector syntax. */
     private static String word(String field, String text) {
         boolean isWord = !text.isEmpty()
                 && text.chars()

@@ -29,13 +29,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** Discover one service, list them all. */
+/** Handles the read endpoints of the simple HTTP API: looking up one service and listing all services. */
 record DiscoveryCalls(Discovery discovery, Balancer balancer) {
     private static final JsonMapper JSON = new JsonMapper();
     private static final ResponseHeaders HEADERS =
             ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.JSON).build();
 
-    // Estimates for one instance and for the list of services, as a tree and as text.
+    // Estimated memory for one instance and for the list of services, covering both the JSON tree and its text.
     private static final int INSTANCE_BYTES = 1 << 10;
     private static final int LIST_BYTES = 1 << 20;
 
@@ -47,7 +47,7 @@ record DiscoveryCalls(Discovery discovery, Balancer balancer) {
         return answer(ctx, service, (instances, json) -> json.listed(instances));
     }
 
-    /** All services, in one of the two shapes in which they are known. */
+    /** Lists all services, with instance counts or addresses depending on the {@code format} parameter. */
     HttpResponse services(ServiceRequestContext ctx) {
         return Call.answer(Kind.READ, () -> {
             String format = ctx.queryParams().get("format", "counts");
@@ -94,7 +94,7 @@ record DiscoveryCalls(Discovery discovery, Balancer balancer) {
         }
     }
 
-    /** None when there is no such service; an empty list when there is, and none of its instances can be called. */
+    /** Returns the instances to send: an empty list if none can be called, or an empty optional if the service does not exist. */
     private Optional<List<InstanceView>> chosen(ServiceAnswer answer, DiscoverParameters asked) {
         Selection selection = Selection.of(answer.from().view(), answer.service(), answer.choice());
         if (selection.emptyReason().equals(Optional.of(EmptyReason.NO_SUCH_SERVICE))) {
@@ -110,7 +110,7 @@ record DiscoveryCalls(Discovery discovery, Balancer balancer) {
         return new InstanceJson(answer.from().state().timeMillis());
     }
 
-    /** Reads page after page: each is of a revision of its own, and all are linearizable. */
+    /** Reads all pages of the service list. Each page is a separate linearizable read, so their revisions may differ. */
     private CompletableFuture<ServicesAnswer> pages(Caller caller, String token, Consumer<ServicesAnswer> onPage) {
         return discovery
                 .services(caller, "", Discovery.MAX_PAGE_SIZE, token, ReadOptions.LINEARIZABLE)

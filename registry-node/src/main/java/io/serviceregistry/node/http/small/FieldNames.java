@@ -4,13 +4,13 @@ import io.serviceregistry.node.service.InvalidFieldException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names fields as the caller wrote them, where a rule of the use cases names them as the public schema does. */
+/** Translates the field names in validation errors from those of the protobuf schema to those of the client's request body. */
 final class FieldNames {
     private static final Pattern ENDPOINT = Pattern.compile("endpoints\\[(\\d+)]\\.(name|uri)");
 
     private FieldNames() {}
 
-    /** The same error in the words of a shape. */
+    /** Returns the same validation error with the field name that the given body format uses. */
     static InvalidFieldException of(Shape shape, InvalidFieldException invalid) {
         return invalid.under(name(shape, invalid.field()));
     }
@@ -25,7 +25,7 @@ final class FieldNames {
         }
         Matcher endpoint = ENDPOINT.matcher(field);
         if (endpoint.matches()) {
-            // The caller's first one follows the primary endpoint.
+            // Endpoint 0 is the primary address, so the endpoints from the request body start at index 1.
             int place = Integer.parseInt(endpoint.group(1)) - 1;
             return "endpoints[" + place + "]." + (endpoint.group(2).equals("name") ? "type" : "url");
         }

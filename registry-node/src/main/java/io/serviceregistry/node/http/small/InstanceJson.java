@@ -10,12 +10,12 @@ import io.serviceregistry.node.service.EndpointUri;
 import java.util.List;
 
 /**
- * Instances as callers of these endpoints read them. One without an endpoint cannot be called, and is left out.
+ * Renders instances as JSON for the simple HTTP API. Instances without an endpoint cannot be called and must be filtered out first.
  *
- * @param nowMillis the registry time of the view they are from
+ * @param nowMillis the registry time of the view that the instances come from
  */
 record InstanceJson(long nowMillis) {
-    /** The body of {@code /discover/{service}}. */
+    /** Returns the response body of {@code /discover/{service}}. */
     ObjectNode discovered(String service, List<InstanceView> instances) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("service", service);
@@ -30,19 +30,19 @@ record InstanceJson(long nowMillis) {
         return json;
     }
 
-    /** The body of {@code /services/{service}/instances}. */
+    /** Returns the response body of {@code /services/{service}/instances}. */
     ArrayNode listed(List<InstanceView> instances) {
         ArrayNode list = JsonNodeFactory.instance.arrayNode();
         instances.forEach(each -> describe(list.addObject(), each));
         return list;
     }
 
-    /** True when it can be called. */
+    /** Returns true if the instance has an endpoint. */
     static boolean hasAddress(InstanceView instance) {
         return !instance.instance().spec().endpoints().isEmpty();
     }
 
-    /** The address of an instance: its primary endpoint, as it was given. */
+    /** Returns the primary endpoint of an instance in the form in which it was registered. */
     static String address(InstanceView instance) {
         String uri = primaryUri(instance);
         return uri.startsWith(Target.NO_SCHEME) ? uri.substring(Target.NO_SCHEME.length()) : uri;
@@ -68,7 +68,7 @@ record InstanceJson(long nowMillis) {
         label(json, instance);
     }
 
-    /** Whoever is answered although its lease has lapsed is labelled. */
+    /** Adds {@code "held": true} if the instance's lease has expired and it is listed only because of self-preservation. */
     private static void label(ObjectNode json, InstanceView instance) {
         if (instance.held()) {
             json.put("held", true);
@@ -83,7 +83,7 @@ record InstanceJson(long nowMillis) {
         return instance.instance().spec().endpoints().get(0).uri();
     }
 
-    /** Since it was last registered. */
+    /** Returns the seconds since the instance was last registered. */
     private long uptimeSeconds(InstanceView instance) {
         return Math.max(0, nowMillis - instance.instance().registeredAtMillis()) / 1_000;
     }

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The JSON object of a request, or one inside it. Fields that nobody asks for mean nothing here, as clients of small registries send
- * what their own registry knows. One that is asked for is read as whoever wrote it meant it: numbers may be texts and texts numbers, as
- * shells and languages without types send them, and null is absent. What has no such meaning is an {@link InvalidFieldException}.
+ * A JSON object in a request to the simple HTTP API, read leniently. Unknown fields are ignored, because clients send the fields of their
+ * original registry. Strings and numbers are coerced, as shells and untyped languages mix them, and null counts as absent. A value that
+ * cannot be coerced causes an {@link InvalidFieldException}.
  *
- * @param path empty, or leads to this object and ends with a dot
+ * @param path the path of this object with a trailing dot, or empty for the root
  */
 record JsonBody(ObjectNode json, String path) {
-    /** The body of a request. */
+    /** Wraps the body of a request, which must be a JSON object. */
     static JsonBody of(JsonNode body) {
         if (body instanceof ObjectNode object) {
             return new JsonBody(object, "");
@@ -28,12 +28,12 @@ record JsonBody(ObjectNode json, String path) {
         throw InvalidFieldException.noting("body", body.isMissingNode() ? "empty" : body.toString(), "a JSON object");
     }
 
-    /** True when there is something under a name, whatever its type. */
+    /** Returns true if the field is present and not null. */
     boolean has(String name) {
         return json.hasNonNull(name);
     }
 
-    /** A text that must be there. */
+    /** Returns a required string field. */
     String text(String name) {
         if (!has(name)) {
             throw InvalidFieldException.noting(path + name, "absent", "present");
@@ -41,13 +41,13 @@ record JsonBody(ObjectNode json, String path) {
         return text(path + name, json.path(name));
     }
 
-    /** A whole number that must be there. */
+    /** Returns a required integer field. */
     long number(String name, long least, long greatest) {
         return findNumber(name, least, greatest)
                 .orElseThrow(() -> InvalidFieldException.noting(path + name, "absent", "present"));
     }
 
-    /** A whole number, if it is there. */
+    /** Returns an integer field, or empty if it is absent. */
     OptionalLong findNumber(String name, long least, long greatest) {
         if (!has(name)) {
             return OptionalLong.empty();
@@ -61,7 +61,7 @@ record JsonBody(ObjectNode json, String path) {
                 .longValue());
     }
 
-    /** A list of texts, if it is there. */
+    /** Returns a field that is an array of strings, or empty if it is absent. */
     Optional<List<String>> findTexts(String name) {
         return findList(name).map(list -> {
             List<String> texts = new ArrayList<>(list.size());
@@ -70,14 +70,14 @@ record JsonBody(ObjectNode json, String path) {
         });
     }
 
-    /** A list of objects; empty when it is not there. */
+    /** Returns a field that is an array of objects, or an empty list if it is absent. */
     List<JsonBody> objects(String name) {
         List<JsonBody> objects = new ArrayList<>();
         findList(name).ifPresent(list -> list.forEach((field, value) -> objects.add(object(field, value))));
         return objects;
     }
 
-    /** An object of texts; empty when it is not there. */
+    /** Returns a field that is an object with string values, or an empty map if it is absent. */
     Map<String, String> textsByName(String name) {
         Map<String, String> texts = new LinkedHashMap<>();
         if (has(name)) {
@@ -89,7 +89,7 @@ record JsonBody(ObjectNode json, String path) {
         return texts;
     }
 
-    /** What is in a list, by the names of its places. */
+    /** Returns the non-null elements of an array field, keyed by their paths such as {@code tags[0]}. */
     private Optional<Map<String, JsonNode>> findList(String name) {
         if (!has(name)) {
             return Optional.empty();
@@ -114,7 +114,7 @@ record JsonBody(ObjectNode json, String path) {
         throw InvalidFieldException.noting(field, value.toString(), "an object");
     }
 
-    /** A number or a boolean is the text that was written. */
+    /** Returns a scalar as a string. Numbers and booleans are converted to their text. */
     private static String text(String field, JsonNode value) {
         if (!value.isValueNode()) {
             throw InvalidFieldException.noting(field, value.toString(), "a text");

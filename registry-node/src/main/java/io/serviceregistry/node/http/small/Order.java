@@ -2,18 +2,18 @@ package io.serviceregistry.node.http.small;
 
 import java.util.Map;
 
-/** In which order the instances of a service are answered; many callers take the first. */
+/** The order of the instances in a lookup response. It matters because many clients use the first instance. */
 enum Order {
-    /** The same each time. */
+    /** Sorted by instance id, the same in every response. */
     BY_ID,
-    /** Each call begins with the next one. */
+    /** Rotated by one instance on each call. */
     ROUND_ROBIN,
-    /** Any order, each as likely. */
+    /** Shuffled uniformly. */
     RANDOM,
-    /** Any order, the heavy ones more likely in front: each is first as often as its weight is of the whole. */
+    /** Shuffled so that each instance is first with a probability proportional to its weight. */
     WEIGHTED;
 
-    /** As callers write them. */
+    /** The orders by their values in the {@code order} query parameter. */
     static final Map<String, Order> BY_NAME =
             Map.of("id", BY_ID, "round_robin", ROUND_ROBIN, "random", RANDOM, "weighted", WEIGHTED);
 }

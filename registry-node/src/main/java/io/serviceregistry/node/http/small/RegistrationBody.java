@@ -7,14 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What the body of a registration says beyond where the instance is, as the use case takes it. */
+/** Maps the body of a registration in the simple HTTP API to the input of the register operation. */
 final class RegistrationBody {
     private static final String ROLES = "authorizedRoles";
     private static final long MAX_WEIGHT = 1_000_000;
 
     private RegistrationBody() {}
 
-    /** The draft of an instance. */
     static InstanceDraft draft(Target target, JsonBody body) {
         return new InstanceDraft(
                 target.key(),
@@ -28,7 +27,7 @@ final class RegistrationBody {
                 target.shape().lease(body));
     }
 
-    /** Where the instance is comes first: that is the primary endpoint. */
+    /** Returns the endpoints, starting with the instance's address as the primary endpoint. */
     private static List<Endpoint> endpoints(Target target, JsonBody body) {
         List<Endpoint> endpoints = new ArrayList<>();
         endpoints.add(new Endpoint("", target.uri()));
@@ -36,7 +35,7 @@ final class RegistrationBody {
         return endpoints;
     }
 
-    /** Roles are told to whoever asks, separated by commas; nobody is kept out by them here. */
+    /** Returns the metadata, including {@code authorizedRoles} as a comma-separated entry. The registry does not enforce these roles. */
     private static Map<String, String> metadata(JsonBody body) {
         Map<String, String> metadata = body.textsByName("metadata");
         body.findTexts(ROLES).ifPresent(roles -> {

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
- * Register, heartbeat, deregister. Callers know no lease: whoever says which instance it is speaks for it, and the last who registers
- * holds it.
+ * Handles register, heartbeat and deregister in the simple HTTP API. Clients use no lease ids: naming an instance is enough to renew or
+ * remove it, and the last registration wins.
  */
 record RegistrationCalls(Registrations registrations, KeyedRenewals renewals) {
     private static final long ANY_LEASE = 0;
@@ -68,7 +68,7 @@ record RegistrationCalls(Registrations registrations, KeyedRenewals renewals) {
                         .thenApply(position -> said(id, "deregistered")));
     }
 
-    /** Finds out which instance a body means, and sees to it that errors are told in its words. */
+    /** Runs the call on the instance that the body identifies, and reports errors with the field names of that body. */
     private static CompletableFuture<HttpResponse> answered(
             JsonBody body, Function<Target, CompletableFuture<HttpResponse>> call) {
         Shape shape = Shape.of(body);
@@ -85,7 +85,7 @@ record RegistrationCalls(Registrations registrations, KeyedRenewals renewals) {
                 : Problems.response(named, Kind.WRITE).toHttpResponse();
     }
 
-    /** An id of another registry names no instance here: its holder is told to register, not that it is wrong. */
+    /** Runs the call on the instance with this id. An id of another format gets 404 rather than 400, so that the client registers again. */
     private static HttpResponse byId(String id, Function<InstanceKey, CompletableFuture<HttpResponse>> call) {
         return InstanceIds.read(id)
                 .map(key -> Call.answer(Kind.WRITE, () -> call.apply(key)))

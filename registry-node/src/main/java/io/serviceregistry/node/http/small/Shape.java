@@ -3,13 +3,13 @@ package io.serviceregistry.node.http.small;
 import io.serviceregistry.node.service.LeaseTerms;
 import java.util.OptionalLong;
 
-/** The ways in which clients of small registries say which instance they mean. A body's fields tell which one it is. */
+/** The request body formats by which clients of the simple HTTP API identify an instance. The format is detected from the fields. */
 enum Shape {
-    /** {@code {service, address}}. Its clients send a heartbeat every 10 s and are given up after three. */
+    /** {@code {service, address}}. Its clients send a heartbeat every 10 s, and the lease expires after three missed ones. */
     SERVICE_ADDRESS("service", "address", OptionalLong.of(30)),
-    /** {@code {serviceName, host, port}}. Its clients send a heartbeat every 30 s and are given up after three. */
+    /** {@code {serviceName, host, port}}. Its clients send a heartbeat every 30 s, and the lease expires after three missed ones. */
     NAME_HOST_PORT("serviceName", "host", OptionalLong.of(90)),
-    /** {@code {serviceName, serviceAddress}}. Its clients send no heartbeats, and read text. */
+    /** {@code {serviceName, serviceAddress}}. Its clients send no heartbeats and expect plain-text responses. */
     NAME_ADDRESS("serviceName", "serviceAddress", OptionalLong.empty());
 
     private static final String TTL = "ttl_seconds";
@@ -24,7 +24,7 @@ enum Shape {
         this.ttlSeconds = ttlSeconds;
     }
 
-    /** The shape of a body, complete or not: of what is missing, the error speaks in the words of the shape that is nearest. */
+    /** Returns the format of a body. An incomplete body gets the closest format, whose field names the error message then uses. */
     static Shape of(JsonBody body) {
         if (body.has("serviceAddress")) {
             return NAME_ADDRESS;
@@ -36,20 +36,17 @@ enum Shape {
         return !named && (body.has("host") || body.has("port")) ? NAME_HOST_PORT : SERVICE_ADDRESS;
     }
 
-    /** The field that names the service. */
+    /** Returns the name of the JSON field that holds the service name. */
     String serviceField() {
         return serviceField;
     }
 
-    /** The field that says where the instance is. */
+    /** Returns the name of the JSON field that holds the instance's address. */
     String addressField() {
         return addressField;
     }
 
-    /**
-     * The lease that a body of this shape asks for. What has lapsed is removed after one more TTL: as late as that a heartbeat brings it
-     * back.
-     */
+    /** Returns the lease terms for a body. An expired instance is removed after one more TTL; until then a heartbeat revives it. */
     LeaseTerms lease(JsonBody body) {
         OptionalLong given = body.findNumber(TTL, LeaseTerms.MIN_TTL_MILLIS / 1_000, LeaseTerms.MAX_TTL_MILLIS / 1_000);
         OptionalLong seconds = given.isPresent() ? given : ttlSeconds;

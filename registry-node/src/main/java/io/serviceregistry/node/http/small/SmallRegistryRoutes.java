@@ -29,17 +29,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The paths of the small registries' endpoints. Any node answers each of them; none is redirected. */
+/** The routes of the simple HTTP API. Every node serves all of them, without redirecting to the leader. */
 public final class SmallRegistryRoutes implements HttpRoutes {
     private final RegistrationCalls registrations;
     private final DiscoveryCalls discovery;
     private final Supplier<NodeStatus> status;
 
     /**
-     * Routes to use cases.
+     * Creates the routes.
      *
      * @param status must not block
-     * @param random for the order of answers; used by many threads at once
+     * @param random shuffles instances in responses; must be thread-safe
      */
     public SmallRegistryRoutes(
             Registrations registrations, Discovery discovery, Supplier<NodeStatus> status, RandomGenerator random) {
@@ -106,7 +106,7 @@ public final class SmallRegistryRoutes implements HttpRoutes {
                 now.ready() ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE, MediaType.JSON, json.toString());
     }
 
-    /** The name in a path, which is always its second part. Slashes that follow each other are one. */
+    /** Returns the name in the request path, which is always the second segment. Consecutive slashes count as one. */
     private static String name(ServiceRequestContext ctx) {
         return RawPath.name(RawPath.of(ctx.rawPath()).split("/+", -1)[2]);
     }

@@ -6,15 +6,15 @@ import io.serviceregistry.node.service.InvalidFieldException;
 import java.util.regex.Pattern;
 
 /**
- * The instance that a body means.
+ * The instance that a request body of the simple HTTP API identifies.
  *
- * <p>Its id is its address as it was given, or {@code host:port}: whoever says the same service and address means the same instance.
+ * <p>The instance id is the address as given, or {@code host:port}, so the same service and address always mean the same instance.
  *
- * @param address as callers of these endpoints know it
- * @param uri the same as a URI
+ * @param address the address as it appears in responses
+ * @param uri the address as a URI
  */
 record Target(Shape shape, InstanceKey key, String address, String uri) {
-    /** Stands for the scheme of an address that was given without one. */
+    /** The scheme that is stored for an address that was given without one. */
     static final String NO_SCHEME = "tcp://";
 
     private static final String ADDRESS_RULE = "a URL such as http://10.0.0.7:8080, or a host and a port such as"
@@ -25,7 +25,6 @@ record Target(Shape shape, InstanceKey key, String address, String uri) {
     private static final int MAX_ADDRESS = 255;
     private static final int MAX_PORT = 65_535;
 
-    /** Reads which instance a body means. */
     static Target read(Shape shape, JsonBody body) {
         String service = body.text(shape.serviceField());
         return shape == Shape.NAME_HOST_PORT ? byHost(service, body) : byAddress(shape, service, body);
@@ -43,7 +42,7 @@ record Target(Shape shape, InstanceKey key, String address, String uri) {
     private static Target byHost(String service, JsonBody body) {
         String host = body.text("host");
         long port = body.number("port", 1, MAX_PORT);
-        // Without the brackets of a URL, so that the id can stand in a path as it is.
+        // Strips the brackets of an IPv6 address, so that the id can be used in a path without encoding.
         String bare = host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
         boolean isIpv6 = bare.contains(":") && IPV6.matcher(bare).matches();
         String uri = "http://" + (isIpv6 ? '[' + bare + ']' : bare) + ':' + port;

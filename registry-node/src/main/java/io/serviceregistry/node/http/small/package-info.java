@@ -1,6 +1,6 @@
 /**
- * The endpoints of small registries, as their users know them, so that their clients work unchanged. They lead to the same state, leases
- * and limits as every other door. What each call takes and answers is told in {@code docs/http.md}.
+ * The simple HTTP API: endpoints such as {@code /register} and {@code /discover} that are compatible with the clients of minimal service
+ * registries. They use the same state, leases and limits as every other API. See {@code docs/http.md} for the calls.
  */
 @NullMarked
 package io.serviceregistry.node.http.small;

@@ -15,14 +15,14 @@ import java.util.Base64;
 import java.util.function.Supplier;
 
 /**
- * One file of the pages, read from the jar once.
+ * A static file of the web UI, read once from the jar.
  *
- * @param path below {@code /ui/}; the name of the resource, too
+ * @param path the path below {@code /ui/}, both in the URL and on the class path
  */
 record UiFile(String path, MediaType type, byte[] content) {
     private static final int TAG_BYTES = 16;
 
-    /** Reads a file that the build has put there. */
+    /** Reads a file of the web UI from the class path. */
     static UiFile read(String path) {
         try (InputStream file = UiFile.class.getResourceAsStream("/ui/" + path)) {
             if (file == null) {
@@ -45,8 +45,8 @@ record UiFile(String path, MediaType type, byte[] content) {
     }
 
     /**
-     * Serves it, under the policy of that moment. Browsers ask each time whether it has changed. Its tag is of what is in it: files in a jar have the same date
-     * in each build.
+     * Returns a handler that serves the file with the current Content-Security-Policy. Browsers revalidate it on every use. The ETag is a
+     * hash of the content, because files in a jar have the same timestamp in every build.
      */
     HttpService service(Supplier<String> contentSecurityPolicy) {
         HttpService file = HttpFile.builder(HttpData.wrap(content))
@@ -70,7 +70,7 @@ record UiFile(String path, MediaType type, byte[] content) {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
             return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, TAG_BYTES));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
+            throw new IllegalStateException(e); // every JDK supports SHA-256
         }
     }
 }

@@ -15,14 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * The pages of {@code /ui/}. Each file has a route of its own, so that no path leads to anything that is not in the list.
- */
+/** Serves the web UI at {@code /ui/}. Each file has an exact route, so that no path can reach an unlisted resource. */
 public final class UiRoutes implements HttpRoutes {
     private static final String ROOT = "/ui/";
     private static final String INDEX = "index.html";
 
-    /** Every file there is; a test holds it against the directory. */
+    /** All files of the web UI. A test checks this list against the resource directory. */
     static final List<String> FILES = List.of(
             INDEX,
             "style.css",
@@ -58,7 +56,7 @@ public final class UiRoutes implements HttpRoutes {
     private final Cluster cluster;
     private final TlsMode mode;
 
-    /** The pages of a node of this cluster: they may read from its members as they are, and from nowhere else. */
+    /** Creates the routes. The Content-Security-Policy lets the web UI connect only to the current members of {@code cluster}. */
     public UiRoutes(Cluster cluster, TlsMode mode) {
         this.cluster = cluster;
         this.mode = mode;
@@ -96,7 +94,7 @@ public final class UiRoutes implements HttpRoutes {
                 + "; require-trusted-types-for 'script'; trusted-types 'none'";
     }
 
-    /** Policies have no way to write an IPv6 address. */
+    /** Returns true if a Content-Security-Policy can list the address. Its syntax does not allow IPv6 addresses. */
     private static boolean canBeInAPolicy(Address address) {
         return address.host().matches("[A-Za-z0-9.-]+");
     }

@@ -1,6 +1,6 @@
 /**
- * The pages for operators: static files, sent with headers that leave a browser no room for anything else. All that the pages know they
- * read from the public API, as any other client does.
+ * The web UI for operators: static files, served with a strict Content-Security-Policy. The UI reads all its data from the public API, like
+ * any other client.
  */
 @NullMarked
 package io.serviceregistry.node.http.ui;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What Prometheus is told of whom to scrape. */
+/** Tests the scrape targets that Prometheus gets from HTTP service discovery. */
 class TargetsTest {
     private static final int MAX_BYTES = 4_000;
 
@@ -62,7 +62,7 @@ class TargetsTest {
                         + labels.formatted("https") + ']');
     }
 
-    /** Prometheus knows no scheme HTTPS, and would speak http. */
+    /** Prometheus does not recognize the upper-case scheme HTTPS, and would fall back to http. */
     @Test
     void schemesAndHostsAreInLowerCase() throws Exception {
         register(spec("default", "payments", "p1", "HTTPS://Payments.Example"));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Answers that have not changed are not sent again. */
+/** Tests conditional GET requests with ETags. */
 class EntityTagTest {
     private RestDoor rest;
 

@@ -14,9 +14,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Reads a stream of server-sent events as browsers do, on a thread of its own. */
+/** Reads a stream of server-sent events on a background thread. */
 final class EventReader implements AutoCloseable {
-    /** One event; what it does not have is empty. */
+    /** A server-sent event. Absent fields are empty. */
     record Event(String name, String id, String retry, JsonNode data) {}
 
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
@@ -60,14 +60,14 @@ final class EventReader implements AutoCloseable {
         }
     }
 
-    /** What comes next. */
+    /** Waits for the next event and returns it. */
     Event next() throws InterruptedException {
         Event next = events.poll(20, TimeUnit.SECONDS);
         assertThat(next).as("an event").isNotNull();
         return next;
     }
 
-    /** What comes next, which has this name. */
+    /** Waits for the next event and asserts that it has the given name. */
     Event next(String name) throws InterruptedException {
         Event next = next();
         assertThat(next.name()).as("%s", next).isEqualTo(name);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever the API can change, a page of another origin cannot. */
+/** Tests that a web page of another origin cannot call any write method of the REST API. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ForeignPagesTest {
     private RestDoor rest;
@@ -37,7 +37,7 @@ class ForeignPagesTest {
         return RestRoutes.bindings().stream();
     }
 
-    /** With what a page may send without asking: no body, a body without a type, and the types of forms. */
+    /** Covers all that a page can send without a preflight: no body, a body without a content type, and the form content types. */
     @ParameterizedTest
     @MethodSource("changes")
     void changeNothing(Binding binding) throws Exception {

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Answers wait for a thread that makes JSON of them, and their callers may be gone by then. */
+/** Tests responses whose client disconnects while they are queued for JSON serialization. */
 class GoneCallersTest {
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger made = new AtomicInteger();
@@ -34,7 +34,8 @@ class GoneCallersTest {
             await().untilAsserted(() -> assertThat(waiting).hasSize(1));
             gone.abort();
             CompletableFuture<?> stays = client.get("/v1/status").aggregate();
-            await().untilAsserted(() -> assertThat(waiting).hasSize(2)); // and so the end of the first is known
+            // By now the server has also seen the first request's cancellation.
+            await().untilAsserted(() -> assertThat(waiting).hasSize(2));
             waiting.forEach(Runnable::run);
             stays.join();
             assertThat(made).hasValue(1);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HEAD answers what GET would, but for the body. */
+/** Tests that a HEAD request returns the same status and headers as GET, without a body. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HeadTest {
     private RestDoor rest;

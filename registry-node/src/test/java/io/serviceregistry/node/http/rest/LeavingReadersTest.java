@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Readers go when they like. Whoever sends to them, on a thread that all watches share, must not notice. */
+/** Tests that a watch client can disconnect at any time without causing an exception on the thread that all watches share. */
 class LeavingReadersTest {
     private static final List<WatchResponse> STREAM = List.of(
             WatchResponse.newBuilder()

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever can register can be read, changed and removed by its path. */
+/** Tests that an instance with any valid name can be read, updated and removed through its REST path. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NamesInPathsTest {
     private RestDoor rest;
@@ -71,7 +71,7 @@ class NamesInPathsTest {
         rest.problem(rest.get(path), 404, "INSTANCE_NOT_FOUND");
     }
 
-    /** As browsers, curl and proxies pass it on, which take every way to write two dots alone for a step. */
+    /** A trailing space gets {@code ..} past browsers, curl and proxies, which remove a bare dot segment in any encoding. */
     @Test
     void spacesAroundANameMeanNothing() throws Exception {
         rest.register("..", "..", "");

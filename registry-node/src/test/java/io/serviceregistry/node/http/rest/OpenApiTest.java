@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The description of the API is that of the API which runs. */
+/** Tests that the OpenAPI document matches the running API. */
 class OpenApiTest {
     private static RestDoor rest;
     private static JsonNode document;
@@ -52,7 +52,7 @@ class OpenApiTest {
         List<String> methods = new ArrayList<>();
         RestRoutes.SERVICES.forEach(service -> service.getMethods().forEach(method -> methods.add(method.getName())));
         assertThat(methods).contains("KeepAlive").hasSizeGreaterThan(10);
-        methods.remove("KeepAlive"); // in both directions
+        methods.remove("KeepAlive"); // bidirectional streaming
         methods.remove("Backup"); // a file, not JSON
         methods.add("PollWatch");
         for (String scope : List.of("Service", "Zone")) {
@@ -85,7 +85,7 @@ class OpenApiTest {
             for (var operation : path.getValue().properties()) {
                 String method = operation.getKey().toUpperCase(Locale.ROOT);
                 String body = operation.getValue().has("requestBody") ? "{}" : "";
-                // Of no stream: a parameter that there is not ends it at once.
+                // An unknown parameter makes a watch fail immediately instead of streaming.
                 String query = path.getKey().startsWith("/v1/watch") ? "?nothing=1" : "";
                 HttpResponse<String> answer =
                         rest.send(method, path.getKey().replaceAll("\\{[^}]*}", "x") + query, body);
@@ -109,8 +109,7 @@ class OpenApiTest {
                             .matcher(name)
                             .replaceAll(found -> found.group(1).toUpperCase(Locale.ROOT));
                     String address = path.getKey().replaceAll("\\{[^}]*}", "x");
-                    // Nothing is what it is not: refused for its value, if at all, and not as a parameter that there is
-                    // not.
+                    // An empty value may be rejected, but the parameter must not be reported as unknown.
                     String wrong = address.startsWith("/v1/watch") ? "&selector=!" : "";
                     for (String written : List.of(name, asInJson)) {
                         assertThat(rest.get(address + '?' + written + "=" + wrong)
@@ -146,7 +145,7 @@ class OpenApiTest {
         assertThat(document.get("openapi").asText()).isEqualTo("3.1.0");
     }
 
-    /** A generated client has a class for each schema, and leaves out what is not required. */
+    /** A generated client has a class for each schema, and omits a request body that is not marked as required. */
     @Test
     void javaClientsCanBeGenerated() throws Exception {
         document.at("/components/schemas")
@@ -163,7 +162,7 @@ class OpenApiTest {
                         body -> assertThat(body.path("required").asBoolean()).isTrue());
     }
 
-    /** What is made of the schema. The other routes are checked where all are. */
+    /** Returns the paths that are generated from the protobuf schema. A cluster test checks the other routes. */
     private static List<Map.Entry<String, JsonNode>> restPaths() {
         return document.get("paths").properties().stream()
                 .filter(path -> path.getKey().startsWith("/v1/"))

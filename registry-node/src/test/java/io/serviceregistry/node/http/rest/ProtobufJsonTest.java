@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Requests as the printers of Protobuf write them, in each of their manners; and all that its JSON mapping allows. */
+/** Tests that the REST API accepts all that Protobuf's JSON printers write and its JSON mapping allows. */
 class ProtobufJsonTest {
     private RestDoor rest;
 

@@ -22,12 +22,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/** The HTTP door of the services that a {@link TestedDoor} is of, on a loopback socket, and a client of it. */
+/** The REST API over the services of a {@link TestedDoor}, on a loopback socket, with an HTTP client. */
 final class RestDoor implements AutoCloseable {
-    /** Where another member of the cluster is. */
+    /** The HTTP address of another cluster member. */
     static final String MEMBER = "127.0.0.2:7501";
 
-    /** Of an answer that becomes JSON. */
+    /** Maximum protobuf size of a response that is converted to JSON. */
     static final int MAX_BYTES = 2 << 20;
 
     static final String PAYMENTS = "/v1/namespaces/default/services/payments";
@@ -54,7 +54,7 @@ final class RestDoor implements AutoCloseable {
         return new RestDoor();
     }
 
-    /** Watches, and takes whatever comes. */
+    /** Opens a watch and reads all its events in the background. */
     EventReader watch(String path) throws Exception {
         return watch(request(path));
     }
@@ -93,14 +93,14 @@ final class RestDoor implements AutoCloseable {
         return send(request(path));
     }
 
-    /** An answer that is none of an error. */
+    /** Asserts that the response is a 200 with JSON, and returns its body. */
     JsonNode ok(HttpResponse<String> answer) throws Exception {
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         assertThat(answer.headers().firstValue("content-type")).contains("application/json");
         return json.readTree(answer.body());
     }
 
-    /** An error. */
+    /** Asserts that the response is a problem with the given status and reason, and returns its body. */
     JsonNode problem(HttpResponse<String> answer, int status, String reason) throws Exception {
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
         assertThat(answer.headers().firstValue("content-type")).contains("application/problem+json");
@@ -110,7 +110,7 @@ final class RestDoor implements AutoCloseable {
         return problem;
     }
 
-    /** Registers an instance of payments, without heartbeats. */
+    /** Registers an instance of the service "payments" without a TTL. */
     JsonNode register(String instanceId) throws Exception {
         return register("payments", instanceId, "");
     }
@@ -128,7 +128,7 @@ final class RestDoor implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        server.close(Duration.ZERO); // else it waits for a second to be sure that nothing comes any more
+        server.close(Duration.ZERO); // skips the wait for a graceful shutdown
         door.close();
     }
 }

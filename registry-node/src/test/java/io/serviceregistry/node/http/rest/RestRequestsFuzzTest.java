@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each part of a request is read, or refused with its field. */
+/** Fuzzes each part of a REST request, which must be parsed or rejected with an error that names the field. */
 class RestRequestsFuzzTest {
     @Test
     void bodies() {

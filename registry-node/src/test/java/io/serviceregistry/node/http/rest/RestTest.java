@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The public API over real HTTP. What the services behind it promise is the business of their own tests. */
+/** Tests the REST API over real HTTP. The semantics of the underlying services are covered by their own tests. */
 class RestTest {
     private static final String I1 = PAYMENTS + "/instances/i-1";
 
@@ -215,7 +215,8 @@ class RestTest {
         for (JsonNode instance : new JsonNode[] {
             rest.ok(rest.get(I1 + "?with_lease_state=true")).at("/instance"),
             rest.ok(rest.get(PAYMENTS + "/instances?with_lease_state=true")).at("/instances/0"),
-            rest.ok(rest.get(PAYMENTS + "/instances?withLeaseState=True")).at("/instances/0") // as Python writes it
+            // Python's spelling of true
+            rest.ok(rest.get(PAYMENTS + "/instances?withLeaseState=True")).at("/instances/0")
         }) {
             assertThat(instance.get("renewals").asText()).isEqualTo("1");
             assertThat(instance.get("lease_remaining_millis").asText()).isEqualTo("15000");

@@ -45,7 +45,7 @@ class StreamedResponseTest {
         assertThat(budget.usedBytes()).isZero();
     }
 
-    /** The server requests the next object when it has written the previous one. */
+    /** Simulates the HTTP server, which requests the next object when it has written the previous one. */
     private static final class Connection implements Subscriber<HttpObject> {
         final CompletableFuture<Subscription> subscription = new CompletableFuture<>();
         final List<HttpObject> received = new ArrayList<>();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Readers who ask for much by HTTP and take nothing. */
+/** Tests REST clients that request a large response and do not read it. */
 class UntakenAnswersIntegrationTest {
     private static final int INSTANCES = 200;
 
@@ -83,7 +83,7 @@ class UntakenAnswersIntegrationTest {
         }
     }
 
-    /** As JSON, and on the way there, an answer takes many times as much as it has bytes. */
+    /** The size is limited because converting a response to JSON needs many times its protobuf size in memory. */
     @Test
     void anAnswerTooLargeForTheNodeIsAskedForInParts() throws Exception {
         long more = (long) RestDoor.MAX_BYTES / MUCH.length() - INSTANCES + 1;
@@ -101,7 +101,7 @@ class UntakenAnswersIntegrationTest {
                 .hasSize((int) more);
     }
 
-    /** A client of HTTP/2 that never opens its window: it takes the first 64 KiB of an answer, and no more. */
+    /** An HTTP/2 client that never extends its flow-control window, so it receives only the first 64 KiB of a response. */
     private static final class Silent implements AutoCloseable {
         private static final int HEADERS = 1;
         private static final int RST_STREAM = 3;
@@ -117,7 +117,7 @@ class UntakenAnswersIntegrationTest {
             frames = new DataInputStream(socket.getInputStream());
         }
 
-        /** RFC 9113, 3.4, 6.2 and 6.5; RFC 7541, 6.1 and 6.2.2. */
+        /** Sends a GET request as raw HTTP/2 frames (RFC 9113, 3.4, 6.2 and 6.5; RFC 7541, 6.1 and 6.2.2). */
         void ask(String path) throws IOException {
             ByteArrayOutputStream request = new ByteArrayOutputStream();
             request.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Watches by HTTP. What a watch promises is the business of {@code WatchSimulation}; here is how it is told. */
+/** Tests the delivery of watches as server-sent events. {@code WatchSimulation} covers the guarantees of the watch itself. */
 class WatchEventsIntegrationTest {
     private static final String WATCH = "/v1/watch?services=payments";
     private static final String MUCH = "x".repeat(8_000);
@@ -132,7 +132,7 @@ class WatchEventsIntegrationTest {
         }
     }
 
-    /** By the status programs know what to do, and proxies that another node is to be tried. */
+    /** Programs act on the HTTP status, and proxies use it to try another node. */
     @Test
     void everybodyElseIsToldByTheStatus() throws Exception {
         rest.door.readiness.notReady(Optional.of("it has not caught up"));
@@ -200,7 +200,7 @@ class WatchEventsIntegrationTest {
             slow.getOutputStream()
                     .write(("GET " + WATCH + " HTTP/1.1\r\nhost: here\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
             await().untilAsserted(() -> assertThat(rest.door.hub.open()).isEqualTo(2));
-            // More than the system buffers of a connection, and then the history.
+            // Writes enough to overflow the socket buffers and then the watch history.
             int changes = 12 * TestedDoor.HISTORY_BYTES / MUCH.length();
             for (int i = 0; i < changes; i++) {
                 rest.register("payments", "i-1", MUCH);

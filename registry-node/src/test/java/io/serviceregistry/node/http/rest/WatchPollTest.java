@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Watches by one request after the other. */
+/** Tests watches by long polling. */
 class WatchPollTest {
     private static final String POLL = "/v1/watch:poll?services=payments";
 
@@ -85,7 +85,7 @@ class WatchPollTest {
         rest.problem(waiting.get(), 503, "STOPPING");
     }
 
-    /** HAProxy is usually told to wait 50 seconds for a server; nginx and load balancers wait 60. */
+    /** HAProxy's server timeout is usually 50 seconds; that of nginx and of load balancers is 60. */
     @Test
     void theLongestWaitEndsBeforeProxiesCutIt() {
         assertThat(WatchPoll.wait("60s")).isBetween(Duration.ofSeconds(40), Duration.ofSeconds(49));

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No write happens against a condition of its headers. */
+/** Tests that no write is applied if one of its precondition headers fails. */
 class WriteConditionTest {
     private static final String I1 = PAYMENTS + "/instances/i-1";
     private static final String REGISTER_I1 = "{\"instance\": {\"key\": {\"instance_id\": \"i-1\"}}}";
@@ -43,7 +43,7 @@ class WriteConditionTest {
         assertThat(weight()).isEqualTo(8);
     }
 
-    /** Its caller has lost the first answer, not the instance. */
+    /** A client that lost the first response must not get a revision mismatch from its own update. */
     @Test
     void anAttemptThatComesAgainHasTheOutcomeOfTheFirst() throws Exception {
         String seen = tag();

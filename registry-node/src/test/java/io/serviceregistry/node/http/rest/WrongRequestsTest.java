@@ -14,7 +14,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Requests that nobody should send: each is refused with what is wrong about it, and changes nothing. */
+/** Tests that each invalid REST request is rejected with the invalid field and its rule, and changes nothing. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WrongRequestsTest {
     private static final String REGISTER = "POST " + PAYMENTS + "/instances";
@@ -33,7 +33,7 @@ class WrongRequestsTest {
         rest.close();
     }
 
-    /** One request; {@code field} is what is wrong, {@code rule} a part of what is expected. */
+    /** An invalid request. {@code field} is the field that the error must name, and {@code rule} a substring of its rule. */
     record Row(String request, String body, String field, String rule) {
         @Override
         public String toString() {

@@ -77,7 +77,7 @@ class BalancerTest {
                 .toList();
     }
 
-    /** Of the weights 100, 300 and 600. */
+    /** Returns three instances with the weights 100, 300 and 600. */
     private static List<InstanceView> instances() {
         LoggedRegistry registry = LoggedRegistry.started();
         registry.registerMany("a", 3, Fixtures.TTL_MILLIS, Fixtures.REMOVE_AFTER_MILLIS);

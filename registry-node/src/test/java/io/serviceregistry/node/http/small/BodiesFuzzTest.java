@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A body of any of the three shapes is read, or refused with its field. */
+/** Fuzzes registration bodies of all three formats, which must be parsed or rejected with an error that names the field. */
 class BodiesFuzzTest {
     @ParameterizedTest
     @ValueSource(

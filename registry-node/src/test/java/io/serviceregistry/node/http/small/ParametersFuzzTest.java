@@ -8,7 +8,7 @@ import io.serviceregistry.node.testkit.Fuzz;
 import io.serviceregistry.node.testkit.Fuzz.NoRefusal;
 import org.junit.jupiter.api.Test;
 
-/** What callers write into paths and queries is read, or refused with its name. */
+/** Fuzzes path and query parameters of the simple HTTP API, which must be parsed or rejected with an error that names them. */
 class ParametersFuzzTest {
     @Test
     void queries() {

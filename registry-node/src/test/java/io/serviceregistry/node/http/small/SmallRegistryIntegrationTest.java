@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What each call of the small registries' clients comes to, over real HTTP. */
+/** Tests each call of the simple HTTP API over real HTTP. */
 class SmallRegistryIntegrationTest {
     private static final String USERS = """
             {"service":"user-service","address":"http://10.0.0.7:8080"}""";
@@ -129,7 +129,7 @@ class SmallRegistryIntegrationTest {
             assertThat(door.get("/discover/orders").body()).contains("\"count\":1");
         }
 
-        /** curl and PowerShell say that a text is a form, {@code fetch} that it is plain. */
+        /** By default, curl and PowerShell label a body as a form, and {@code fetch} labels it as plain text. */
         @ParameterizedTest
         @ValueSource(
                 strings = {"", "application/x-www-form-urlencoded", "text/plain;charset=UTF-8", "Application/JSON"})
@@ -141,7 +141,7 @@ class SmallRegistryIntegrationTest {
             assertThat(door.send(request).statusCode()).isEqualTo(200);
         }
 
-        /** Which may send such a body without being asked for leave. */
+        /** A page of another origin can send a form-typed body without a CORS preflight. */
         @Test
         void pagesOfOtherOriginsRegisterNothing() throws Exception {
             HttpRoutes small =
@@ -175,7 +175,7 @@ class SmallRegistryIntegrationTest {
                     .isEqualTo(Map.of("version", "1.10", "build", "12345678901234567890", "canary", "true"));
         }
 
-        /** As editors and shells of Windows save it; the last says so in its content type. */
+        /** Covers the encodings that Windows editors and shells use. Only the last one has to be declared in the content type. */
         @ParameterizedTest
         @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252"})
         void aBodyIsReadInTheEncodingThatItSaysItHas(String encoding) throws Exception {
@@ -306,7 +306,7 @@ class SmallRegistryIntegrationTest {
         }
     }
 
-    /** 404 would be read as: register again. */
+    /** A 404 would make the client register again. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -324,7 +324,7 @@ class SmallRegistryIntegrationTest {
                 .endsWith("a name in a path must be percent-encoded, each / in it as %2F");
     }
 
-    /** What is within an id is no part of the path, and no step along it. */
+    /** Slashes and dots within an id must not act as path separators or traversal steps. */
     @ParameterizedTest
     @ValueSource(
             strings = {"http://h:1/a/../b", "http://h:1/..", "x://h:1/;v=1", "http://h:1/a?b=..#c", "http://h:1/+%2F"})
@@ -454,7 +454,7 @@ class SmallRegistryIntegrationTest {
 
         @Test
         void areAllThere() throws Exception {
-            // Three pages. In one entry, as the whole state is checked after each.
+            // Registers three pages of services in one log entry, because the whole state is checked after each entry.
             door.log.change(registry -> registry.applyTogether(IntStream.range(0, 2_100)
                     .mapToObj(i -> Fixtures.register("s-" + i + "/i-1"))
                     .toArray(Command[]::new)));

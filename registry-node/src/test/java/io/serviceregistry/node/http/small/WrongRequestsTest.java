@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever is wrong with a request is told, and changes nothing. In the tables ' stands for ". */
+/** Tests that invalid requests to the simple HTTP API get a specific error and change nothing. In the tables, ' stands for ". */
 class WrongRequestsTest {
     private static final String ADDRESS_SHAPE = "'service':'a','address':'http://h:1'";
 

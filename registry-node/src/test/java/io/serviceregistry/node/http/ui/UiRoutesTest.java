@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The pages as a browser is sent them. */
+/** Tests how the files of the web UI are served. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UiRoutesTest {
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; "
@@ -37,7 +37,7 @@ class UiRoutesTest {
 
     @BeforeAll
     void open() throws Exception {
-        // A policy cannot name an IPv6 address, and no host has an underscore.
+        // A Content-Security-Policy cannot list an IPv6 address or a host with an underscore.
         door = HttpDoor.open(unused -> new UiRoutes(
                 Clusters.at("127.0.0.1:7501", "registry-2.example.com:7501", "[fd00::3]:7501", "a_b:7501"),
                 TlsMode.OFF));
@@ -107,7 +107,7 @@ class UiRoutesTest {
         assertThat(header(answer, "location")).isEqualTo("/ui/");
     }
 
-    /** Sent as they are: a client of HTTP would put them in order first. */
+    /** The paths are sent over a raw socket, because an HTTP client would normalize them. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -134,7 +134,7 @@ class UiRoutesTest {
         assertThat(door.send("PUT", "/ui/", "{}").statusCode()).isEqualTo(405);
     }
 
-    /** The policy would keep it from running; it would still be a page that does not work. */
+    /** The Content-Security-Policy would block inline or external content, which would break the page. */
     @Test
     void nothingIsInlineAndNothingIsFromElsewhere() throws Exception {
         String page = door.get("/ui/").body();
