@@ -1,32 +1,33 @@
-# What the HTTP port answers beside the methods of the schema, as OpenAPI: becomes part of /openapi.json. docs/http.md has examples.
+# The HTTP routes that are not generated from the protobuf schema. This file is merged into /openapi.json.
+# See docs/http.md for examples.
 paths:
   /livez:
     get:
       operationId: Livez
       tags: [Probes]
-      description: Whether the process answers. For what restarts it.
+      description: Reports whether the process is running. Use it as a liveness probe.
       responses:
-        "200": {description: It does., content: {text/plain: {schema: {type: string}}}}
+        "200": {description: The process is running., content: {text/plain: {schema: {type: string}}}}
   /readyz:
     get:
       operationId: Readyz
       tags: [Probes]
-      description: Whether the node has caught up and knows a leader. For load balancers and rollouts.
+      description: Reports whether the node has caught up and has a leader. Use it for load balancers and rollouts.
       responses:
-        "200": {description: It is ready., content: {application/json: {schema: {$ref: "#/components/schemas/Readiness"}}}}
-        "503": {description: It is not; `reason` says why., content: {application/json: {schema: {$ref: "#/components/schemas/Readiness"}}}}
+        "200": {description: The node is ready., content: {application/json: {schema: {$ref: "#/components/schemas/Readiness"}}}}
+        "503": {description: Not ready; see `reason`., content: {application/json: {schema: {$ref: "#/components/schemas/Readiness"}}}}
   /openapi.json:
     get:
       operationId: OpenApi
       tags: [Probes]
-      description: This document.
+      description: Returns this document.
       responses:
         "200": {description: OpenAPI 3.1., content: {application/json: {schema: {type: object}}}}
   /metrics:
     get:
       operationId: Metrics
       tags: [Prometheus]
-      description: The metrics of this node, as text or, where `Accept` prefers it, as OpenMetrics.
+      description: Returns this node's metrics in the Prometheus text format, or as OpenMetrics if `Accept` prefers it.
       responses:
         "200":
           description: The metrics.
@@ -38,19 +39,19 @@ paths:
     get:
       operationId: ScrapeTargets
       tags: [Prometheus]
-      description: What there is to scrape, as this node has it, for Prometheus' http_sd.
+      description: Lists scrape targets for Prometheus HTTP service discovery, from this node's local view.
       parameters:
         - {name: namespace, in: query, description: The namespace., schema: {type: string, default: default}}
         - {name: service, in: query, description: Only this service., schema: {type: string}}
-        - {name: selector, in: query, description: Only instances that match., schema: {type: string}}
-        - {name: endpoint, in: query, description: Only endpoints of this name., schema: {type: string}}
+        - {name: selector, in: query, description: Only instances that match this selector., schema: {type: string}}
+        - {name: endpoint, in: query, description: Only endpoints with this name., schema: {type: string}}
         - name: filter
           in: query
-          description: Which instances.
+          description: Filters the instances by status.
           schema: {type: string, enum: [healthy, alive, all], default: healthy}
       responses:
         "200":
-          description: All of them.
+          description: One target group for each endpoint.
           content:
             application/json:
               schema:
@@ -66,12 +67,12 @@ paths:
       operationId: SmallRegister
       tags: [SmallRegistry]
       description: >-
-        Registers an instance, or takes it over. Its TTL follows from the fields that name it: `service` and `address` 30 s,
-        `serviceName`, `host` and `port` 90 s, `serviceName` and `serviceAddress` none.
+        Registers an instance, or replaces it. The default TTL depends on the fields that identify it: 30 s for
+        `service` and `address`; 90 s for `serviceName`, `host` and `port`; none for `serviceName` and `serviceAddress`.
       requestBody: {$ref: "#/components/requestBodies/SmallInstance"}
       responses:
         "200":
-          description: It is registered. In text for `serviceAddress`.
+          description: Registered. The response is plain text if the request used `serviceAddress`.
           content:
             application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}
             text/plain: {schema: {type: string}}
@@ -80,10 +81,10 @@ paths:
     post:
       operationId: SmallHeartbeat
       tags: [SmallRegistry]
-      description: Renews the lease of the instance that the body names.
+      description: Renews the lease of the instance that the body identifies.
       requestBody: {$ref: "#/components/requestBodies/SmallInstance"}
       responses:
-        "200": {description: It is renewed., content: {application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}}}
+        "200": {description: Renewed., content: {application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}}}
         "404": {$ref: "#/components/responses/Problem"}
         default: {$ref: "#/components/responses/Problem"}
   /heartbeat/{id}:
@@ -93,18 +94,18 @@ paths:
       description: Renews the lease of an instance by its id, `service:instance-id`.
       parameters: [{$ref: "#/components/parameters/SmallId"}]
       responses:
-        "200": {description: It is renewed., content: {application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}}}
+        "200": {description: Renewed., content: {application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}}}
         "404": {$ref: "#/components/responses/Problem"}
         default: {$ref: "#/components/responses/Problem"}
   /deregister:
     post:
       operationId: SmallDeregister
       tags: [SmallRegistry]
-      description: Takes out the instance that the body names. By `serviceAddress` it need not be there.
+      description: Deregisters the instance that the body identifies. With `serviceAddress`, it need not exist.
       requestBody: {$ref: "#/components/requestBodies/SmallInstance"}
       responses:
         "200":
-          description: It is out. In text for `serviceAddress`.
+          description: Deregistered. The response is plain text if the request used `serviceAddress`.
           content:
             application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}
             text/plain: {schema: {type: string}}
@@ -114,17 +115,17 @@ paths:
     delete:
       operationId: SmallDeregisterById
       tags: [SmallRegistry]
-      description: Takes out an instance by its id, `service:instance-id`.
+      description: Deregisters an instance by its id, `service:instance-id`.
       parameters: [{$ref: "#/components/parameters/SmallId"}]
       responses:
-        "200": {description: It is out., content: {application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}}}
+        "200": {description: Deregistered., content: {application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}}}
         "404": {$ref: "#/components/responses/Problem"}
         default: {$ref: "#/components/responses/Problem"}
   /discover/{service}:
     get:
       operationId: SmallDiscover
       tags: [SmallRegistry]
-      description: The instances of a service that can be called. Any parameter `meta.KEY` asks for that metadata.
+      description: Returns the healthy instances of a service. A parameter `meta.KEY` filters by that metadata entry.
       parameters:
         - {$ref: "#/components/parameters/SmallService"}
         - {$ref: "#/components/parameters/SmallOrder"}
@@ -150,11 +151,11 @@ paths:
     get:
       operationId: SmallServices
       tags: [SmallRegistry]
-      description: All services of the namespace "default".
+      description: Lists all services of the namespace "default".
       parameters:
         - name: format
           in: query
-          description: "`addresses`: the addresses of each service in place of numbers."
+          description: "With `addresses`, lists the addresses of each service instead of instance counts."
           schema: {type: string, enum: [addresses]}
         - {$ref: "#/components/parameters/SmallConsistency"}
       responses:
@@ -164,7 +165,7 @@ paths:
     get:
       operationId: SmallInstances
       tags: [SmallRegistry]
-      description: As `/discover/{service}`, with all there is to say of each instance.
+      description: Like `/discover/{service}`, but with the full details of each instance.
       parameters:
         - {$ref: "#/components/parameters/SmallService"}
         - {$ref: "#/components/parameters/SmallOrder"}
@@ -183,23 +184,23 @@ paths:
     get:
       operationId: SmallHealth
       tags: [SmallRegistry]
-      description: Whether the node can serve.
+      description: Reports whether the node is ready.
       responses:
-        "200": {description: It can., content: {application/json: {schema: {type: object}}}}
-        "503": {description: It cannot; `reason` says why., content: {application/json: {schema: {type: object}}}}
+        "200": {description: The node is ready., content: {application/json: {schema: {type: object}}}}
+        "503": {description: Not ready; see `reason`., content: {application/json: {schema: {type: object}}}}
 components:
   schemas:
     Readiness:
       type: object
-      description: Whether a node is ready.
+      description: The readiness of a node.
       properties:
         ready: {type: boolean}
-        reason: {type: [string, "null"], description: Why it is not; null when it is.}
+        reason: {type: [string, "null"], description: Why the node is not ready; null if it is.}
         node: {type: string}
         role: {type: string}
     SmallInstance:
       type: object
-      description: An instance by one of the three ways that small registries name it, and what else is known of it.
+      description: An instance, identified in one of the three formats of the simple HTTP API, with optional attributes.
       properties:
         service: {type: string}
         address: {type: string}
@@ -215,7 +216,7 @@ components:
         ttl_seconds: {type: integer, minimum: 1, maximum: 86400}
     SmallOutcome:
       type: object
-      description: What became of a call.
+      description: The result of a write.
       properties:
         id: {type: string}
         status: {type: string}
@@ -225,19 +226,19 @@ components:
       required: true
       content: {application/json: {schema: {$ref: "#/components/schemas/SmallInstance"}}}
   parameters:
-    SmallId: {name: id, in: path, required: true, description: "`service:instance-id`, slashes as %2F.", schema: {type: string}}
+    SmallId: {name: id, in: path, required: true, description: "`service:instance-id`, with each slash encoded as %2F.", schema: {type: string}}
     SmallService: {name: service, in: path, required: true, description: The service., schema: {type: string}}
     SmallOrder:
       name: order
       in: query
-      description: Who comes first.
+      description: The order of the instances.
       schema: {type: string, enum: [id, round_robin, random, weighted], default: id}
-    SmallLimit: {name: limit, in: query, description: The most instances., schema: {type: integer, minimum: 1, maximum: 100000}}
-    SmallTag: {name: tag, in: query, description: Only instances with this tag; several for all of them., schema: {type: array, items: {type: string}}}
+    SmallLimit: {name: limit, in: query, description: The maximum number of instances., schema: {type: integer, minimum: 1, maximum: 100000}}
+    SmallTag: {name: tag, in: query, description: Only instances with this tag. Repeat it to require several., schema: {type: array, items: {type: string}}}
     SmallConsistency:
       name: consistency
       in: query
-      description: "`local`: what this node has."
+      description: "With `local`, reads this node's view, which may be stale."
       schema: {type: string, enum: [linearizable, local], default: linearizable}
   responses:
     Problem:

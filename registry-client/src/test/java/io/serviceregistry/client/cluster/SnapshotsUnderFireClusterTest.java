@@ -86,7 +86,8 @@ class SnapshotsUnderFireClusterTest {
         awaitReady();
         load.assertNothingLost();
         // Statuses are asked all the time, of nodes that still start or will not, too.
-        assertThat(nodes.ids()).allSatisfy(id -> assertThat(nodes.log(id)).doesNotContain("nobody expected"));
+        assertThat(nodes.ids())
+                .allSatisfy(id -> assertThat(nodes.log(id)).doesNotContain("nobody expected", "Unexpected error in"));
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(observer.statusesAtOneIndex().stream()
                                 .map(NodeStatus::stateDigest)

@@ -127,7 +127,7 @@ final class Responder implements MessageHandler {
                     || !Failures.name(Failures.describe(cause).reason()).equals(INTERNAL)) {
                 return refuse(ResponseCode.SERVFAIL);
             }
-            LOG.error("A question of DNS failed", cause);
+            LOG.error("Unexpected error in a DNS query", cause);
             return finish(begin(), ResponseCode.SERVFAIL, INTERNAL);
         }
 

@@ -46,7 +46,7 @@ final class UdpQuestions extends SimpleChannelInboundHandler<DatagramPacket> {
         responder.dropped();
         if (!hasWarned) {
             hasWarned = true;
-            LOG.warn("A datagram of DNS was lost; further ones are only counted", cause);
+            LOG.warn("Dropped a DNS datagram after an error; further drops are counted but not logged", cause);
         }
     }
 }

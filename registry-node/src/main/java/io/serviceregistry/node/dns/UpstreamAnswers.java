@@ -65,7 +65,7 @@ final class UpstreamAnswers {
                 labels.add(new String(take(at, length), StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT));
             }
         }
-        throw new IllegalArgumentException("a name does not end");
+        throw new IllegalArgumentException("too many labels or pointers in a name");
     }
 
     private static byte[] take(ByteBuffer in, int length) {

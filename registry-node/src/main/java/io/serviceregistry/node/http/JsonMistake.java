@@ -20,19 +20,19 @@ final class JsonMistake {
     /** Returns a short description of a parse error, starting with its line and column. */
     static String of(String text, JsonParser parser, JsonProcessingException mistake) {
         if (FORM.matcher(text).matches()) {
-            return "a form, name=value, and no JSON";
+            return "form data (name=value) instead of JSON";
         }
         JsonLocation known = mistake.getLocation();
         JsonLocation location = known == null ? parser.currentLocation() : known;
         int place = (int) Math.max(0, Math.min(text.length(), location.getCharOffset()));
         if (mistake instanceof JsonEOFException) {
-            return at(text, place) + "it ends too early: a quote or a bracket is open";
+            return at(text, place) + "unexpected end of input: unclosed quote or bracket";
         }
         if (mistake instanceof StreamConstraintsException) {
-            return at(text, place) + "nested too deep, or a number or name too long";
+            return at(text, place) + "nested too deeply, or a number or name is too long";
         }
         if (mistake.getOriginalMessage().startsWith("Duplicate field")) {
-            return at(text, place) + "the name before it is in the object already";
+            return at(text, place) + "duplicate field name";
         }
         int start = mistake.getOriginalMessage().contains(" token '") ? startOfWord(text, place) : place;
         return at(text, start) + found(text, start);
@@ -41,7 +41,7 @@ final class JsonMistake {
     /** Returns the error text for content that follows a complete JSON value. */
     static String more(String text, JsonParser parser) {
         int place = (int) parser.currentTokenLocation().getCharOffset();
-        return at(text, place) + "more follows the end of the value";
+        return at(text, place) + "unexpected content after the JSON value";
     }
 
     /** Returns the error text for a valid JSON number whose exponent overflows {@link java.math.BigDecimal}. */
@@ -75,13 +75,13 @@ final class JsonMistake {
         String before = text.substring(0, place).stripTrailing();
         char first = text.charAt(place);
         if (before.endsWith("\\")) {
-            return "\\" + first + " is no escape; a backslash is written \\\\";
+            return "\\" + first + " is not a valid escape; write a backslash as \\\\";
         }
         if ((first == '}' || first == ']') && before.endsWith(",")) {
-            return "nothing between a comma and " + first;
+            return "trailing comma before " + first;
         }
         if (first == '"') {
-            return "no comma or colon before a quote";
+            return "missing comma or colon before a quote";
         }
         int end = place;
         while (end < text.length() && end - place < MAX_WORD && isOfWord(text.charAt(end))) {
@@ -89,8 +89,8 @@ final class JsonMistake {
         }
         String what =
                 end > place ? text.substring(place, end) : text.substring(place, text.offsetByCodePoints(place, 1));
-        return Quoted.of(what) + " is no JSON"
-                + (end > place || first == '\'' ? "; texts and names are in double quotes" : " here");
+        return Quoted.of(what) + " is not valid JSON"
+                + (end > place || first == '\'' ? "; strings and names need double quotes" : " here");
     }
 
     private static boolean isOfWord(char character) {

@@ -42,11 +42,9 @@ final class ProblemErrors implements ServerErrorHandler {
                 || Exceptions.isExpected(cause)) {
             return null; // Handled by renderStatus, or the client has disconnected or timed out, which is not an error.
         }
-        LOG.error("{} {} failed in a way that nobody expected", ctx.method(), ctx.path(), cause);
+        LOG.error("Unexpected error in {} {}", ctx.method(), ctx.path(), cause);
         return Problem.of(
-                        HttpStatus.INTERNAL_SERVER_ERROR,
-                        "INTERNAL",
-                        "the node failed in a way it did not expect; its log says how")
+                        HttpStatus.INTERNAL_SERVER_ERROR, "INTERNAL", "internal error; see the node's log for details")
                 .toResponse()
                 .toHttpResponse();
     }
@@ -92,7 +90,7 @@ final class ProblemErrors implements ServerErrorHandler {
         AggregatedHttpResponse problem = Problem.of(
                         HttpStatus.METHOD_NOT_ALLOWED,
                         reason(HttpStatus.METHOD_NOT_ALLOWED),
-                        ctx.method() + " " + RawPath.of(ctx.path()) + ": the path takes " + allowed)
+                        ctx.method() + " " + RawPath.of(ctx.path()) + ": the allowed methods are " + allowed)
                 .toResponse();
         return AggregatedHttpResponse.of(
                 problem.headers().withMutations(headers -> headers.set(HttpHeaderNames.ALLOW, allowed)),
@@ -106,15 +104,15 @@ final class ProblemErrors implements ServerErrorHandler {
     private static String detail(HttpStatus status, @Nullable RequestHeaders headers) {
         String request = headers == null ? "the request" : headers.method() + " " + RawPath.of(headers.path());
         return switch (status.code()) {
-            case 400 -> request + ": it is no HTTP, or its path and query are not encoded as RFC 3986 says";
+            case 400 -> request + ": malformed HTTP, or the path or query is not encoded according to RFC 3986";
             case 404 -> request + ": no such path";
-            case 405 -> request + ": the path takes other methods";
-            case 408 -> request + ": the body did not come in time";
+            case 405 -> request + ": the method is not allowed for this path";
+            case 408 -> request + ": timed out reading the body";
             case 413 -> request + ": the body is larger than this node accepts (limits.max-request-size)";
-            case 414 -> request + ": its first line is longer than 32 KiB";
-            case 415 -> request + ": the path takes another content type";
+            case 414 -> request + ": its request line is longer than 32 KiB";
+            case 415 -> request + ": the content type is not supported for this path";
             case 431 -> request + ": its headers are larger than 16 KiB";
-            case 503 -> request + ": the node cannot take it now";
+            case 503 -> request + ": the node is temporarily unavailable";
             default -> request + ": " + status.reasonPhrase();
         };
     }

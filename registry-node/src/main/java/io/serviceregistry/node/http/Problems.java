@@ -28,7 +28,7 @@ public final class Problems {
     public static Problem of(Throwable thrown, Kind kind) {
         Failure failure = Failures.describe(thrown);
         if (failure.reason() == ErrorReason.ERROR_REASON_INTERNAL) {
-            LOG.error("A request failed in a way that nobody expected", Failures.cause(thrown));
+            LOG.error("Unexpected error in an HTTP request", Failures.cause(thrown));
         }
         Row row = Failures.row(failure.reason());
         Map<String, String> particulars = new LinkedHashMap<>(failure.metadata());

@@ -63,7 +63,8 @@ public final class SharedResponses {
         if (!result.isDone()) {
             var unused = ctx.log()
                     .whenComplete()
-                    .thenRun(() -> result.completeExceptionally(new RejectedExecutionException("the caller has gone")));
+                    .thenRun(() -> result.completeExceptionally(
+                            new RejectedExecutionException("the client has disconnected")));
         }
         return result;
     }

@@ -83,7 +83,8 @@ final class UnfinishedHttp1 extends ChannelInboundHandlerAdapter {
         private void giveUp(ChannelHandlerContext ctx) {
             seat.met(
                     Limit.REQUEST_TIME,
-                    "no whole headers within " + seat.limits().requestTime().toSeconds() + " s");
+                    "request headers not received within "
+                            + seat.limits().requestTime().toSeconds() + " s");
             var unused = ctx.close();
         }
     }

@@ -99,8 +99,8 @@ class SlowCallersClusterTest {
         grpc.send(Wire.WINDOW_UPDATE, 1, Integer.MAX_VALUE);
         assertThat(grpc.nextReset()).as("the stream of renewals was still open").isEqualTo(Wire.FLOW_CONTROL_ERROR);
         assertThat(StandardCharsets.UTF_8.decode(http2.next(Wire.DATA)).toString())
-                .contains("the body did not come in time");
-        assertThat(http1.answer()).contains(" 408 ", "the body did not come in time");
+                .contains("timed out reading the body");
+        assertThat(http1.answer()).contains(" 408 ", "timed out reading the body");
     }
 
     @Test

@@ -83,7 +83,7 @@ class HttpServerIntegrationTest {
     void whatNoRouteAnswersIsAProblem() throws Exception {
         assertProblem(get("/nothing?secret=1"), 404, "NOT_FOUND", "GET /nothing: no such path");
         var wrongMethod = send(request("/livez").DELETE());
-        assertProblem(wrongMethod, 405, "METHOD_NOT_ALLOWED", "DELETE /livez: the path takes GET, HEAD");
+        assertProblem(wrongMethod, 405, "METHOD_NOT_ALLOWED", "DELETE /livez: the allowed methods are GET, HEAD");
         assertThat(wrongMethod.headers().firstValue("allow")).contains("GET, HEAD");
     }
 
@@ -100,12 +100,12 @@ class HttpServerIntegrationTest {
                 get("/livez?" + "x".repeat(40 << 10)),
                 414,
                 "REQUEST_URI_TOO_LONG",
-                "the request: its first line is longer than 32 KiB");
+                "the request: its request line is longer than 32 KiB");
         assertProblem(
                 get("/livez%00"),
                 400,
                 "BAD_REQUEST",
-                "the request: it is no HTTP, or its path and query are not encoded as RFC 3986 says");
+                "the request: malformed HTTP, or the path or query is not encoded according to RFC 3986");
     }
 
     @Test
@@ -122,7 +122,7 @@ class HttpServerIntegrationTest {
 
     @Test
     void aRouteThatFailsSaysNothingOfTheInside() throws Exception {
-        assertProblem(get("/broken"), 500, "INTERNAL", "the node failed in a way it did not expect; its log says how");
+        assertProblem(get("/broken"), 500, "INTERNAL", "internal error; see the node's log for details");
     }
 
     @Test

@@ -18,25 +18,25 @@ class RequestJsonTest {
     /** Returns malformed bodies with their expected messages. In the table, ¶ stands for a line break. */
     static Stream<String[]> mistakes() {
         return """
-                {"a":1,} | line 1, column 8: nothing between a comma and }
-                {"a":[1,2,¶ ]} | line 2, column 2: nothing between a comma and ]
-                {"a":1,¶ "b": } | line 2, column 7: "}" is no JSON here
-                {"a":1,¶ "b":{"c":2} | line 2, column 13: it ends too early: a quote or a bracket is open
-                {"a":"x | line 1, column 8: it ends too early: a quote or a bracket is open
-                {"a":NaN} | line 1, column 6: "NaN" is no JSON; texts and names are in double quotes
-                {"a":-Infinity} | line 1, column 6: "-Infinity" is no JSON; texts and names are in double quotes
-                {"a":True} | line 1, column 6: "True" is no JSON; texts and names are in double quotes
-                {"a":nil} | line 1, column 6: "nil" is no JSON; texts and names are in double quotes
-                {a:1} | line 1, column 2: "a" is no JSON; texts and names are in double quotes
-                {'a':1} | line 1, column 2: "'" is no JSON; texts and names are in double quotes
-                {"a":1 "b":2} | line 1, column 8: no comma or colon before a quote
-                {"a":1] | line 1, column 7: "]" is no JSON here
-                {"a":"C:\\data"} | line 1, column 10: \\d is no escape; a backslash is written \\\\
-                {"a":1 /* one */} | line 1, column 8: "/" is no JSON here
-                {"a":1} {} | line 1, column 9: more follows the end of the value
-                {"a":1,"a":2} | line 1, column 11: the name before it is in the object already
-                <html> | line 1, column 1: "<" is no JSON here
-                service=a&address=http%3A%2F%2Fh%3A1 | a form, name=value, and no JSON
+                {"a":1,} | line 1, column 8: trailing comma before }
+                {"a":[1,2,¶ ]} | line 2, column 2: trailing comma before ]
+                {"a":1,¶ "b": } | line 2, column 7: "}" is not valid JSON here
+                {"a":1,¶ "b":{"c":2} | line 2, column 13: unexpected end of input: unclosed quote or bracket
+                {"a":"x | line 1, column 8: unexpected end of input: unclosed quote or bracket
+                {"a":NaN} | line 1, column 6: "NaN" is not valid JSON; strings and names need double quotes
+                {"a":-Infinity} | line 1, column 6: "-Infinity" is not valid JSON; strings and names need double quotes
+                {"a":True} | line 1, column 6: "True" is not valid JSON; strings and names need double quotes
+                {"a":nil} | line 1, column 6: "nil" is not valid JSON; strings and names need double quotes
+                {a:1} | line 1, column 2: "a" is not valid JSON; strings and names need double quotes
+                {'a':1} | line 1, column 2: "'" is not valid JSON; strings and names need double quotes
+                {"a":1 "b":2} | line 1, column 8: missing comma or colon before a quote
+                {"a":1] | line 1, column 7: "]" is not valid JSON here
+                {"a":"C:\\data"} | line 1, column 10: \\d is not a valid escape; write a backslash as \\\\
+                {"a":1 /* one */} | line 1, column 8: "/" is not valid JSON here
+                {"a":1} {} | line 1, column 9: unexpected content after the JSON value
+                {"a":1,"a":2} | line 1, column 11: duplicate field name
+                <html> | line 1, column 1: "<" is not valid JSON here
+                service=a&address=http%3A%2F%2Fh%3A1 | form data (name=value) instead of JSON
                 """.lines().map(line -> line.replace('¶', '\n').split(" \\| "));
     }
 
@@ -51,7 +51,7 @@ class RequestJsonTest {
     @Test
     void whatIsTooDeepHasAPlaceToo() {
         assertThatThrownBy(() -> read("\n" + "[".repeat(100)))
-                .hasMessageStartingWith("body: line 2, column 66: nested too deep, or a number or name too long");
+                .hasMessageStartingWith("body: line 2, column 66: nested too deeply, or a number or name is too long");
     }
 
     @Test

@@ -13,12 +13,12 @@ record PageThread(Executor executor) {
     HttpResponse answer(Supplier<HttpResponse> page) {
         try {
             return HttpResponse.of(CompletableFuture.supplyAsync(page, executor));
-        // A pool that cannot start a thread throws OutOfMemoryError.
+            // A pool that cannot start a thread throws OutOfMemoryError.
         } catch (RejectedExecutionException | OutOfMemoryError e) {
             return Problem.of(
                             HttpStatus.SERVICE_UNAVAILABLE,
                             "OVERLOADED",
-                            "as many scrapes wait as may, or the node is stopping: scrape again with the next interval")
+                            "too many pending scrapes, or the node is stopping: retry at the next scrape interval")
                     .toResponse()
                     .toHttpResponse();
         }

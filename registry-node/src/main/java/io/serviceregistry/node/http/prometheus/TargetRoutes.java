@@ -81,8 +81,8 @@ public final class TargetRoutes implements HttpRoutes {
             return new Problem(
                             HttpStatus.TOO_MANY_REQUESTS,
                             "TOO_MANY_TARGETS",
-                            "the targets take more than " + e.limit()
-                                    + " bytes: ask for them by service, selector or endpoint",
+                            "the target list exceeds " + e.limit()
+                                    + " bytes: filter it by service, selector or endpoint",
                             Map.of("limit", Long.toString(e.limit())))
                     .toResponse()
                     .toHttpResponse();

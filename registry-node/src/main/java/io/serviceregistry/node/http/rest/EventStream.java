@@ -70,7 +70,7 @@ final class EventStream extends StreamedResponse {
 
     @Override
     public void end(@Nullable Throwable cause) {
-        Throwable why = cause == null ? new IllegalStateException("a watch has no end of its own") : cause;
+        Throwable why = cause == null ? new IllegalStateException("the watch ended without a cause") : cause;
         AggregatedHttpResponse problem = Problems.response(why, Kind.READ);
         String before = "";
         if (!isStarted()) {

@@ -13,64 +13,65 @@ record Extra(String name, boolean inQuery, String type, String description) {
     static List<Extra> of(Binding binding) {
         List<Extra> extras = new ArrayList<>();
         if (LeaseState.concerns(binding)) {
-            extras.add(
-                    new Extra(
-                            LeaseState.PARAMETER,
-                            true,
-                            "boolean",
-                            "True: with what changes at each renewal, `renewals` and `lease_remaining_millis`; and without an entity tag."));
+            extras.add(new Extra(
+                    LeaseState.PARAMETER,
+                    true,
+                    "boolean",
+                    "If true, includes `renewals` and `lease_remaining_millis`, which change with each"
+                            + " renewal. The response then has no ETag."));
         }
         if (EntityTag.concerns(binding)) {
             extras.add(new Extra(
                     "If-None-Match",
                     false,
                     "string",
-                    "Entity tags of former answers: when the answer would be one of them, it is 304 without a body."));
+                    "ETags of earlier responses. If one still matches, the response is 304 without a body."));
         }
         if (WriteCondition.takesIfMatch(binding)) {
-            extras.add(
-                    new Extra(
-                            "If-Match",
-                            false,
-                            "string",
-                            "The entity tag of the instance as it was read: when it has changed since, the answer is 412. The same as `expected_revision`."));
+            extras.add(new Extra(
+                    "If-Match",
+                    false,
+                    "string",
+                    "The ETag of the instance as it was read. If the instance has changed since, the response"
+                            + " is 412. Equivalent to `expected_revision`."));
         }
         if (WriteCondition.takesIfNoneMatch(binding)) {
             extras.add(new Extra(
                     "If-None-Match",
                     false,
                     "string",
-                    "`*`: when the instance is there, the answer is 412. The same as `if_absent`."));
+                    "With `*`, the response is 412 if the instance exists. Equivalent to `if_absent`."));
         }
         if (binding.polls()) {
             extras.add(new Extra(
                     WatchPoll.AFTER,
                     true,
                     "string",
-                    "The `revision` of the answer before: what changed since. Absent: all that matches, at once."));
-            extras.add(
-                    new Extra(
-                            WatchPoll.CLUSTER_ID,
-                            true,
-                            "string",
-                            "The `cluster_id` of the answer before. Absent: that of this node. Of another cluster: all that matches."));
+                    "The `revision` of the previous response, to get the changes since then. If absent, a"
+                            + " full snapshot is returned immediately."));
+            extras.add(new Extra(
+                    WatchPoll.CLUSTER_ID,
+                    true,
+                    "string",
+                    "The `cluster_id` of the previous response. Defaults to this node's. If it differs, a"
+                            + " full snapshot is returned."));
             extras.add(new Extra(
                     WatchPoll.FOUNDING_ID,
                     true,
                     "string",
-                    "The `founding_id` of the previous response. If the cluster has another one: all that matches."));
-            extras.add(
-                    new Extra(
-                            WatchPoll.WAIT,
-                            true,
-                            "string",
-                            "How long to wait for a change, such as `30s` or `500ms`, at most 60s, of which no more than 45s are waited. Absent: 30s."));
+                    "The `founding_id` of the previous response. If it differs, a full snapshot is returned."));
+            extras.add(new Extra(
+                    WatchPoll.WAIT,
+                    true,
+                    "string",
+                    "How long to wait for a change, such as `30s` (the default) or `500ms`. Values up to 60s"
+                            + " are accepted, but the wait is capped at 45s."));
         } else if (binding.method().isServerStreaming()) {
             extras.add(new Extra(
                     "Last-Event-ID",
                     false,
                     "string",
-                    "The id of the last event of an earlier stream: this one goes on after it."));
+                    "The id of the last event of an earlier stream. The new stream resumes after it."));
         }
         return extras;
     }

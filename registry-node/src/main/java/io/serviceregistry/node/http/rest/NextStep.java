@@ -100,7 +100,7 @@ final class NextStep extends StreamedResponse {
 
     @Override
     public synchronized void end(@Nullable Throwable cause) {
-        Throwable why = cause == null ? new IllegalStateException("a watch has no end of its own") : cause;
+        Throwable why = cause == null ? new IllegalStateException("the watch ended without a cause") : cause;
         if (!isStarted()) {
             respond(Problems.response(why, Kind.READ).toHttpResponse());
         } else if (!done) {

@@ -17,7 +17,7 @@ import java.util.Locale;
  */
 final class OpenApi {
     private static final String INFO =
-            "Every method of the public schema that HTTP can carry. Any node answers any request. "
+            "The methods of the gRPC API that are available over HTTP. Any node serves any request. "
                     + "64-bit numbers are strings. Values of enumerations may be sent without the prefix of their type.";
 
     private final ObjectNode document = JsonNodeFactory.instance.objectNode();
@@ -78,7 +78,7 @@ final class OpenApi {
         ObjectNode responses = operation.putObject("responses");
         answer(responses.putObject("200"), binding);
         if (EntityTag.concerns(binding)) {
-            responses.putObject("304").put("description", "The caller has it already.");
+            responses.putObject("304").put("description", "Not modified.");
         }
         responses
                 .putObject("default")
@@ -123,7 +123,7 @@ final class OpenApi {
     private void answer(ObjectNode response, Binding binding) {
         ObjectNode message = schemas.reference(binding.method().getOutputType());
         if (binding.polls()) {
-            response.put("description", "What came next, and where that leads to.");
+            response.put("description", "The next update of the watch, and the position to resume from.");
             ObjectNode poll =
                     response.putObject("content").putObject("application/json").putObject("schema");
             poll.put("type", "object");
@@ -135,21 +135,22 @@ final class OpenApi {
         } else if (binding.method().isServerStreaming()) {
             response.put(
                     "description",
-                    "Events, the data of each being a "
-                            + binding.method().getOutputType().getName() + "; the last one, `error`, is a Problem.");
+                    "Server-sent events. The data of each is a "
+                            + binding.method().getOutputType().getName()
+                            + "; that of the final event, `error`, is a Problem.");
             response.putObject("content")
                     .putObject("text/event-stream")
                     .putObject("schema")
                     .put("type", "string");
         } else {
-            response.put("description", "The answer.");
+            response.put("description", "Success.");
             response.putObject("content").putObject("application/json").set("schema", message);
         }
     }
 
     private static ObjectNode problem() {
         ObjectNode problem = JsonNodeFactory.instance.objectNode().put("type", "object");
-        problem.put("description", "An error as RFC 9457 has it.");
+        problem.put("description", "An error in the format of RFC 9457.");
         ObjectNode properties = problem.putObject("properties");
         for (String name : List.of("type", "title", "detail")) {
             properties.putObject(name).put("type", "string");
@@ -158,7 +159,7 @@ final class OpenApi {
         properties
                 .putObject("reason")
                 .put("type", "string")
-                .put("description", "Its stable name, as in `ErrorReason`.");
+                .put("description", "The stable error code, as in `ErrorReason`.");
         properties
                 .putObject("particulars")
                 .put("type", "object")

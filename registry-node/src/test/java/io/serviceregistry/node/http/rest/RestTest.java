@@ -200,7 +200,7 @@ class RestTest {
         var answer = rest.send("POST", I1, "{}");
         JsonNode problem = rest.problem(answer, 405, "METHOD_NOT_ALLOWED");
         assertThat(problem.get("detail").asText())
-                .isEqualTo("POST " + I1 + ": the path takes GET, HEAD, PATCH, DELETE");
+                .isEqualTo("POST " + I1 + ": the allowed methods are GET, HEAD, PATCH, DELETE");
         assertThat(answer.headers().firstValue("allow")).contains("GET, HEAD, PATCH, DELETE");
         rest.problem(rest.get("/v1/leases"), 404, "NOT_FOUND");
     }

@@ -202,7 +202,7 @@ class WrongRequestsTest {
         assertThat(answer.statusCode()).isEqualTo(405);
         assertThat(door.json(answer).get("reason").asText()).isEqualTo("METHOD_NOT_ALLOWED");
         assertThat(door.json(answer).get("detail").asText())
-                .isEqualTo(method + ' ' + path + ": the path takes " + allowed);
+                .isEqualTo(method + ' ' + path + ": the allowed methods are " + allowed);
         assertThat(answer.headers().firstValue("allow")).contains(allowed);
         assertNothingSubmitted();
     }
