@@ -19,7 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Clients of any language, other nodes and disks hold messages of released schemas: names, numbers and types stay what they were. */
+/** Tests that released protobuf names, numbers and types do not change, because clients, other nodes and stored data depend on them. */
 class ReleasedSchemaTest {
     private static final List<FileDescriptor> FILES = List.of(
             Admin.getDescriptor(),

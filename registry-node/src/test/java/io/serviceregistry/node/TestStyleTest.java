@@ -8,7 +8,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.concurrent.TimeUnit;
 
-/** How tests behave; the same rules hold for the tests of every module. */
+/** Style rules for test code. The tests of every module follow the same rules. */
 @AnalyzeClasses(packages = "io.serviceregistry.node", importOptions = ImportOption.OnlyIncludeTests.class)
 class TestStyleTest {
 

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Starts a registry for a test class, and gives it to whoever has a parameter for it.
+ * A JUnit extension that starts a registry for a test class and injects it into parameters of type {@link EmbeddedRegistry}.
  *
- * <p>It ends when JUnit has called all extensions that want to do something after the class: Spring closes the application then.
+ * <p>The registry stops after all after-all callbacks have run, because Spring closes the application in one of them.
  */
 final class RegistryExtension implements BeforeAllCallback, ParameterResolver {
 
     private static final ConcurrentMap<Class<?>, EmbeddedRegistry> RUNNING = new ConcurrentHashMap<>();
 
-    /** What closes it. Of this type, as JUnit 5.12, the one of Spring Boot 3, closes nothing else. */
+    /** Stops the registry. Implements the deprecated interface because JUnit 5.12, which Spring Boot 3 uses, closes no other type. */
     @SuppressWarnings("deprecation")
     private record Closing(Class<?> testClass, boolean borrowed) implements ExtensionContext.Store.CloseableResource {
         @Override
@@ -31,12 +31,12 @@ final class RegistryExtension implements BeforeAllCallback, ParameterResolver {
         }
     }
 
-    /** The one of a test class, and of those nested in it. Started by whoever asks first: Spring may do so before JUnit. */
+    /** Returns the registry of a test class and its nested classes. Starts it on first use, which may be by Spring before JUnit. */
     static EmbeddedRegistry registryOf(Class<?> testClass) {
         return RUNNING.computeIfAbsent(outermost(testClass), unused -> EmbeddedRegistry.start());
     }
 
-    /** The class that a nested test is declared in. A static class within another is a test of its own. */
+    /** Returns the outermost class of a nested test. A static nested class counts as a separate test class. */
     static Class<?> outermost(Class<?> testClass) {
         Class<?> around = testClass.getEnclosingClass();
         return around == null || Modifier.isStatic(testClass.getModifiers()) ? testClass : outermost(around);
@@ -50,7 +50,7 @@ final class RegistryExtension implements BeforeAllCallback, ParameterResolver {
         registryOf(testClass);
     }
 
-    /** A nested test that is inherited runs within another class than it is declared in, and has the registry of that one. */
+    /** Makes an inherited nested test share the registry of the class in which it runs. Returns true if a registry is now shared. */
     private static boolean borrow(Class<?> declaring, ExtensionContext context) {
         return context.getParent()
                 .flatMap(ExtensionContext::getTestClass)

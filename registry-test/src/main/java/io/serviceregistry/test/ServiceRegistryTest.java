@@ -11,7 +11,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ContextCustomizerFactories;
 
 /**
- * A test class with a registry of its own: a real one of one node, in this JVM, empty at first and gone at the end.
+ * Runs a test class with its own single-node registry in this JVM. The registry starts empty and is deleted after the class.
  *
  * <pre>{@code
  * @ServiceRegistryTest
@@ -21,10 +21,10 @@ import org.springframework.test.context.ContextCustomizerFactories;
  *         try (RegistryClient client = RegistryClient.builder().addresses(registry.address()).build()) {
  * }</pre>
  *
- * <p>In a test of Spring's the application finds it by itself: {@code serviceregistry.addresses} is set. The application ends
- * with the class, before the registry does.
+ * <p>In a Spring test, {@code serviceregistry.addresses} is set to the registry's address. The application context is closed after the
+ * class, before the registry stops.
  *
- * <p>Works without Spring: Java leaves out annotations that are not on the class path.
+ * <p>Spring is optional, because Java ignores annotations that are not on the class path.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -10,7 +10,7 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 
-/** Tells an application under test where the registry of the test class is. */
+/** Sets the address of the test class's registry in the Spring application under test. */
 final class SpringAddress implements ContextCustomizerFactory {
 
     @Override
@@ -19,7 +19,7 @@ final class SpringAddress implements ContextCustomizerFactory {
         return new OfClass(RegistryExtension.outermost(testClass));
     }
 
-    /** Equal for one class only, so that Spring gives no test an application that knows another's registry. */
+    /** Equal only for the same test class, so that Spring never reuses a cached context that points to another class's registry. */
     private record OfClass(Class<?> testClass) implements ContextCustomizer {
         @Override
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration merged) {
@@ -27,7 +27,8 @@ final class SpringAddress implements ContextCustomizerFactory {
             String address = RegistryExtension.registryOf(testClass).address();
             sources.addFirst(
                     new MapPropertySource("registry of the test", Map.of("serviceregistry.addresses", address)));
-            // Last, so that a test may say otherwise: nobody has to hear that the application ends.
+            // Skips the drain delay at shutdown, which tests do not need. Has the lowest priority, so that a test can
+            // override it.
             sources.addLast(
                     new MapPropertySource("end of the test", Map.of("serviceregistry.registration.drain", "0s")));
         }

@@ -1,4 +1,4 @@
-/** A registry for the tests of applications: one annotation, with or without Spring. */
+/** An annotation that starts a registry for application tests, with or without Spring. */
 @NullMarked
 package io.serviceregistry.test;
 

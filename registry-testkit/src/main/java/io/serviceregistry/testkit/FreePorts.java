@@ -12,9 +12,9 @@ import java.util.List;
 /**
  * Allocates loopback ports for servers whose ports must be known before they start. Thread-safe.
  *
- * <p>The ports are below the ephemeral range, so that no outgoing connection takes one before the server binds it. A
- * port is never returned twice, or to two live JVMs: a JVM reserves a block of ports by listening on its first port.
- * The node's own {@code FreePorts} reserves blocks in the same way, so both must use the same block boundaries.
+ * <p>The ports are below the ephemeral range, so that no outgoing connection takes one before the server binds it. A port is never returned
+ * twice, or to two live JVMs: a JVM reserves a block of ports by listening on its first port. The node's own port allocator reserves blocks
+ * in the same way, so both must use the same block boundaries.
  */
 public final class FreePorts {
     private static final int LOWEST = 10_240;

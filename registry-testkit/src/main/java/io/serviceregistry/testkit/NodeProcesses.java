@@ -31,7 +31,7 @@ public class NodeProcesses implements AutoCloseable {
     private final List<UnaryOperator<String>> settings = new ArrayList<>();
     private final Map<String, ServerProcess> processes = new ConcurrentSkipListMap<>();
 
-    /** Plans a cluster without starting it. */
+    /** Allocates the ids and ports of a cluster without starting it. */
     protected NodeProcesses(String clusterId, int nodes, Path directory, NodeJava java, Site site) {
         this.clusterId = clusterId;
         this.directory = directory;
@@ -42,7 +42,7 @@ public class NodeProcesses implements AutoCloseable {
         }
     }
 
-    /** Plans a cluster for a test without starting it. */
+    /** Returns a cluster for a test, with its ids and ports allocated but no node started. */
     public static NodeProcesses planned(int nodes, Path directory, Site site) {
         return new NodeProcesses("test", nodes, directory.toAbsolutePath(), NodeJava.forTests(), site);
     }

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The command line of a node.
+ * The parsed command line of {@code registry-node}.
  *
  * @param config the configuration file; empty for {@code --version} and {@code --help}
- * @param file the operand of the mode; empty if it has none
- * @param besideOld whether to skip the check that the cluster of the backup is stopped
+ * @param file the file that the mode reads or writes; empty if the mode has none
+ * @param besideOld whether to skip the check that the cluster from which the backup was taken is stopped
  * @param start whether to run the node after a recovery
  */
 record Arguments(Mode mode, String config, String file, boolean besideOld, boolean start) {
@@ -25,7 +25,7 @@ record Arguments(Mode mode, String config, String file, boolean besideOld, boole
     private static final String BESIDE_OLD = "--beside-old";
     private static final String START = "--start";
 
-    /** What the process does. */
+    /** The command that the process runs. */
     enum Mode {
         RUN(""),
         VERSION("--version"),

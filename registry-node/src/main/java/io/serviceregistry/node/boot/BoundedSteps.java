@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Steps that are taken one after the other on a thread of their own, each of which may hang, but not for longer than its
- * bound. A step that fails is told of and the next is taken; behind one that hangs none is.
+ * Runs shutdown steps in order on a separate thread, each with its own timeout. If a step throws, the exception is logged and the next step
+ * runs. If a step times out, the remaining steps are skipped.
  */
 final class BoundedSteps {
     private static final Logger LOG = LoggerFactory.getLogger(BoundedSteps.class);
@@ -29,19 +29,18 @@ final class BoundedSteps {
 
     private record Step(String what, Duration bound, Callable<@Nullable Void> body) {}
 
-    /** What a step does. */
+    /** The work of one shutdown step. */
     @FunctionalInterface
     interface Body {
-        /** Does it. */
         void run() throws Exception;
     }
 
-    /** No steps yet; {@code name} is that of the thread that takes them. */
+    /** Creates an empty sequence that will run on a thread with the given name. */
     BoundedSteps(String name) {
         this.name = name;
     }
 
-    /** One more step. */
+    /** Appends a step. */
     BoundedSteps then(String what, Duration bound, Body body) {
         steps.add(new Step(what, bound, () -> {
             body.run();
@@ -50,7 +49,7 @@ final class BoundedSteps {
         return this;
     }
 
-    /** Takes them; the step that hung, in words, or empty when all came to their ends. */
+    /** Runs the steps. Returns a message that names the step that timed out, or empty if none did. */
     Optional<String> run() throws InterruptedException {
         AtomicReference<@Nullable Thread> takes = new AtomicReference<>();
         ThreadFactory named = NodeThreads.named(name);
@@ -78,7 +77,7 @@ final class BoundedSteps {
         }
     }
 
-    /** What hangs is mostly not ours: who asks for its mending needs to know where. */
+    /** Logs where the step is blocked. That is usually in a library, and a bug report needs the stack trace. */
     private static void tellWhere(Step step, @Nullable Thread thread) {
         if (thread != null) {
             StringBuilder where = new StringBuilder();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends an embedded node when it cannot go on, and leaves the JVM, which is the application's, alone. */
+/** Stops an embedded node after a fatal error, without exiting the JVM of the application. */
 final class EmbeddedFaults implements FaultHandler {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedFaults.class);
 
@@ -22,12 +22,12 @@ final class EmbeddedFaults implements FaultHandler {
         }
     }
 
-    /** Why the node could not go on, if so. */
+    /** Returns the description of the first fatal error, or empty if there was none. */
     Optional<String> first() {
         return Optional.ofNullable(first.getNow(null));
     }
 
-    /** Runs {@code stop} on a thread of its own after the first fault: the thread that met it may be needed for stopping. */
+    /** Runs {@code stop} after the first fatal error. Uses a new thread, because the shutdown may need the thread that failed. */
     void onFirst(Runnable stop) {
         var unused = first.thenRun(
                 () -> NodeThreads.named("embedded-fault").newThread(stop).start());

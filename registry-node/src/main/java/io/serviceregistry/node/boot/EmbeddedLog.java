@@ -8,11 +8,11 @@ import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the libraries of an embedded node quiet in the log of the application that it is part of.
+ * Sets default log levels for an embedded node and its libraries, so that they do not flood the application's log.
  *
- * <p>Logback writes everything from DEBUG up until somebody configures it: in a test without a configuration for good, in one of
- * Spring Boot until the application starts, which a registry is there before. The levels are those of the node's own log, {@link
- * LogSetup}. A level that the application has set stays; other logging libraries are quiet by themselves.
+ * <p>Unconfigured Logback logs everything from DEBUG up. That applies to tests without a logging configuration, and to Spring Boot tests
+ * until the application starts, which is after the registry. The levels are similar to those of {@link LogSetup}. Levels that the
+ * application has set are not changed. Other logging backends are quiet by default.
  */
 final class EmbeddedLog {
 
@@ -26,9 +26,10 @@ final class EmbeddedLog {
 
     private EmbeddedLog() {}
 
-    /** Sets what is not set. To be repeated when the log may have been configured since: that forgets all levels. */
+    /** Sets the log levels that are unset. Call it again if Logback may have been reconfigured, which resets all levels. */
     static void quieten() {
-        // By name, as an application that logs by another library has left this one out.
+        // Compares the class name, because Logback is not on the class path if the application uses another logging
+        // backend.
         ILoggerFactory log = LoggerFactory.getILoggerFactory();
         if (log.getClass().getName().equals("ch.qos.logback.classic.LoggerContext")) {
             quieten((LoggerContext) log);

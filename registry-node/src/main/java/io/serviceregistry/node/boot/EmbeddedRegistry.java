@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cluster of one node inside this JVM, for development and for tests of applications: the real thing, with its log on
- * the disk, on free ports of the loopback address.
+ * A single-node cluster in this JVM, for development and for application tests. It is a real node that writes its Raft log to disk and
+ * listens on free loopback ports.
  *
  * <pre>{@code
  * try (EmbeddedRegistry registry = EmbeddedRegistry.start();
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>Thread-safe. A fault ends the node, not the JVM: from then on its calls fail, and {@link #fault()} says why.
+ * <p>Thread-safe. A fatal error stops the node but not the JVM. Requests then fail, and {@link #fault()} returns the cause.
  */
 public final class EmbeddedRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedRegistry.class);
@@ -43,7 +43,7 @@ public final class EmbeddedRegistry implements AutoCloseable {
     private static final Duration READY_POLL = Duration.ofMillis(10);
     private static final int PORTS = 3;
 
-    /** Between looking for free ports and taking them somebody else may take one: look again. */
+    /** Maximum number of start attempts. Another process may bind a free port before the node does. */
     private static final int ATTEMPTS = 5;
 
     private final Node node;
@@ -60,9 +60,9 @@ public final class EmbeddedRegistry implements AutoCloseable {
     }
 
     /**
-     * Starts one in a temporary directory, which is deleted on close.
+     * Starts a registry in a temporary directory, which is deleted on close. Returns when the registry is ready.
      *
-     * @throws IllegalStateException when it cannot start; the message says why
+     * @throws IllegalStateException if the registry fails to start
      */
     public static EmbeddedRegistry start() {
         try {
@@ -74,9 +74,9 @@ public final class EmbeddedRegistry implements AutoCloseable {
     }
 
     /**
-     * Starts one that keeps its data in a directory, and finds there what an earlier one left.
+     * Starts a registry that stores its data in the given directory, and loads any data that a previous run left there.
      *
-     * @throws IllegalStateException when it cannot start; the message says why
+     * @throws IllegalStateException if the registry fails to start
      */
     public static EmbeddedRegistry start(Path directory) {
         return start(directory, null);
@@ -115,18 +115,18 @@ public final class EmbeddedRegistry implements AutoCloseable {
         return registry;
     }
 
-    /** Its address for clients, "host:port". */
+    /** Returns the gRPC address for clients, as "host:port". */
     public String address() {
-        EmbeddedLog.quieten(); // an application that asks has begun, and Spring Boot has configured the log anew
+        EmbeddedLog.quieten(); // Spring Boot may have reset the log levels since the registry started.
         return address.toString();
     }
 
-    /** Why it has ended by itself, if it has. */
+    /** Returns the fatal error that stopped the registry, or empty if there was none. */
     public Optional<String> fault() {
         return faults.first();
     }
 
-    /** Stops it. Any number of times. */
+    /** Stops the registry. Further calls have no effect. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -142,7 +142,7 @@ public final class EmbeddedRegistry implements AutoCloseable {
     private void awaitReady() {
         Clock clock = new SystemClock();
         long startNanos = clock.monotonicNanos();
-        // The level rises a few ticks after the election, and the first call may need it.
+        // The feature level is raised a few ticks after the election, and the first request may need the newest level.
         while (!node.isReady() || node.featureLevel() < FeatureLevel.NEWEST) {
             if (clock.monotonicNanos() - startNanos > READY_WITHIN.toNanos()
                     || Thread.currentThread().isInterrupted()) {

@@ -15,14 +15,13 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Ports of 127.0.0.1 at which nobody listens, for servers whose ports must be known before they start.
+ * Allocates free ports on 127.0.0.1, for servers whose ports must be known before they start. Thread-safe.
  *
- * <p>They lie below those that the kernel gives to whoever asks for any: one of these may become the source of some connection
- * at any time between being found free and being listened at, and the node that was to have it ends.
+ * <p>The ports are below the ephemeral range. An ephemeral port could become the source port of an outgoing connection before the node
+ * binds it, and the node would exit.
  *
- * <p>No port is given twice, nor to two processes that live at the same time: a member that is stopped for a while leaves its port
- * free, and the others go on calling there. A process holds the first port of a block by listening at it, and gives out the rest.
- * Thread-safe.
+ * <p>A port is never returned twice, or to two live processes, because peers keep connecting to the port of a stopped member. A process
+ * reserves a block of ports by listening on its first port, and allocates the others.
  */
 public final class FreePorts {
     private static final Path RANGE_OF_THE_KERNEL = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
@@ -31,14 +30,14 @@ public final class FreePorts {
     private static final int BLOCK = 64;
     private static final int ENOUGH = 32 * BLOCK;
 
-    /** Held until the process ends. */
+    /** The sockets that reserve this process's port blocks. They stay open until the process exits. */
     private static final List<ServerSocket> HELD = new ArrayList<>();
 
     private static final Deque<Integer> LEFT = new ArrayDeque<>();
 
     private FreePorts() {}
 
-    /** So many, each another. */
+    /** Returns {@code count} distinct ports that are free now. */
     public static List<Integer> find(int count) {
         List<Integer> found = new ArrayList<>();
         synchronized (HELD) {
@@ -58,7 +57,7 @@ public final class FreePorts {
     private static void takeBlock() {
         int end = end();
         int blocks = (end - LOWEST) / BLOCK;
-        int first = (int) (ProcessHandle.current().pid() % blocks); // others mostly begin elsewhere
+        int first = (int) (ProcessHandle.current().pid() % blocks); // spreads processes over the port range
         for (int looked = 0; looked < blocks; looked++) {
             int begin = LOWEST + (first + looked) % blocks * BLOCK;
             Optional<ServerSocket> hold = listen(begin);
@@ -71,7 +70,7 @@ public final class FreePorts {
         throw new IllegalStateException("no free ports from " + LOWEST + " to " + (end - 1));
     }
 
-    /** The port whose listener holds this one. */
+    /** Returns the first port of the block that contains {@code port}. A socket on the first port reserves the block. */
     static int holderOf(int port) {
         return port - (port - LOWEST) % BLOCK;
     }
@@ -98,14 +97,14 @@ public final class FreePorts {
         }
     }
 
-    /** Where the kernel's own begin; where it gives out nearly all ports, there is no better than any. */
+    /** Returns the start of the ephemeral port range, or 65536 if too few ports are below that range. */
     private static int end() {
         int begin = USUAL_BEGIN_OF_RANGE;
-        // A file of this kind is there for a single read: one that looks at a byte first gets no more.
+        // This /proc file returns its content to the first read only, so it must be read in one call.
         try (BufferedReader range = Files.newBufferedReader(RANGE_OF_THE_KERNEL)) {
             begin = Integer.parseInt(String.valueOf(range.readLine()).split("\\s+")[0]);
         } catch (IOException | NumberFormatException e) {
-            // not Linux, or not told
+            // Not Linux, or the file is unreadable: assume the default range.
         }
         return begin < LOWEST + ENOUGH ? 1 << 16 : begin;
     }

@@ -11,15 +11,13 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread for deadlines and periodic duties, on which nothing fails unseen. The library's own scheduler keeps what a task
- * throws in a future that nobody looks at, and a periodic task is simply not run again: a node without its renewals or its
- * ticks would look alive.
+ * A single-threaded scheduler that reports any exception from a task as a fatal error. The JDK's scheduler only stores the exception in the
+ * task's future and stops repeating the task, so a node that no longer renews leases would still appear healthy.
  */
 final class GuardedScheduler extends ScheduledThreadPoolExecutor {
     private final String name;
     private final FaultHandler faults;
 
-    /** Runs its tasks on one daemon thread of that name. */
     GuardedScheduler(String name, ThreadFactory threads, FaultHandler faults) {
         super(1, threads);
         this.name = name;
@@ -30,7 +28,7 @@ final class GuardedScheduler extends ScheduledThreadPoolExecutor {
     protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
         super.afterExecute(task, thrown);
         Throwable failure = thrown != null ? thrown : failureOf(task);
-        // While everything closes, a task may find its next one refused.
+        // During shutdown, it is normal that a task fails to schedule its successor.
         if (failure != null && !(isShutdown() && failure instanceof RejectedExecutionException)) {
             faults.onFault(FaultKind.BROKEN_INVARIANT, "a task of thread " + name + " has failed", failure);
         }
@@ -38,7 +36,7 @@ final class GuardedScheduler extends ScheduledThreadPoolExecutor {
 
     private static @Nullable Throwable failureOf(Runnable task) {
         if (!(task instanceof Future<?> future) || !future.isDone()) {
-            return null; // a periodic one that will run again
+            return null; // a periodic task that will run again
         }
         try {
             future.get();
@@ -48,7 +46,7 @@ final class GuardedScheduler extends ScheduledThreadPoolExecutor {
         } catch (ExecutionException e) {
             return e.getCause();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the executor stops
+            Thread.currentThread().interrupt(); // the executor is shutting down
             return null;
         }
     }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Collects which routes are served on which port, and makes one server for each port. Doors that name the same port share it. */
+/** Collects HTTP routes by port, and builds one server for each port. APIs that are configured with the same port share a server. */
 final class HttpPorts {
     private record Served(Listener listener, List<HttpRoutes> routes) {}
 
@@ -31,12 +31,12 @@ final class HttpPorts {
         this.rooms = rooms;
     }
 
-    /** On the HTTP port, if the node has one. */
+    /** Adds routes to the node's main HTTP port. Does nothing if the node has no HTTP port. */
     void add(Supplier<List<HttpRoutes>> routes) {
         Listener.forHttp(config, tls, rooms).ifPresent(listener -> on(listener).addAll(routes.get()));
     }
 
-    /** Where the door is configured to be, if it is enabled. */
+    /** Adds the routes of an API if it is enabled: to its own port if it has one, otherwise to the main HTTP port. */
     void add(DoorConfig door, Supplier<HttpRoutes> routes) {
         if (door.enabled() && door.hasOwnPort()) {
             on(Listener.forDoor(config, door, tls, rooms)).add(routes.get());
@@ -45,7 +45,7 @@ final class HttpPorts {
         }
     }
 
-    /** The servers, each with {@code rules} before its routes. */
+    /** Builds one server for each port. Every server applies {@code rules} before its own routes. */
     List<Door> servers(List<HttpRoutes> rules, CallObserver calls) {
         return byPort.values().stream()
                 .<Door>map(port -> new HttpServer(

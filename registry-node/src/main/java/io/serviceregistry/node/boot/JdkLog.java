@@ -7,7 +7,10 @@ import java.util.logging.SimpleFormatter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the warnings of gRPC, which logs through the JDK, into the node's log: the JDK would write them raw, and on several lines. */
+/**
+ * Forwards warnings and errors from java.util.logging, which gRPC uses, to the node's log. The JDK would print them unescaped and on
+ * several lines.
+ */
 final class JdkLog extends Handler {
     private final SimpleFormatter messages = new SimpleFormatter();
 
@@ -23,8 +26,8 @@ final class JdkLog extends Handler {
     }
 
     /**
-     * gRPC's executors log each request that is no message; what services throw there would be a fault of theirs, and is of other types.
-     * By name, as the gRPC inside Ratis has classes of its own.
+     * Returns true for the record that gRPC's executors log for each unparsable request. Bugs in services throw other exception types.
+     * Compares class names, because Ratis has its own shaded copy of gRPC.
      */
     private static boolean isOfAMalformedRequest(LogRecord event) {
         Throwable thrown = event.getThrown();

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The log as JSON. JSON asks for the controls of ASCII alone to be escaped; other characters end a line or turn its direction too.
+ * Encodes each log event as one line of JSON. Escapes all non-printable characters, not only the ASCII controls that JSON requires, because
+ * other characters can also break a line or change the text direction.
  */
 final class JsonLines extends JsonEncoder {
     private static final Pattern UNSEEN = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");

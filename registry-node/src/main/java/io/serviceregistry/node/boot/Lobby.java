@@ -46,21 +46,21 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Where a node with an empty data directory waits until it is clear whether it founds the cluster, or is invited to it: see
- * {@link Founding}. It answers other nodes that ask who it is, and probes. Clients of every protocol are told that the node is not
- * ready; nothing of Raft runs. Used by one thread, which it holds.
+ * Blocks the start of a node with an empty data directory until the node bootstraps the cluster or is invited to join it: see
+ * {@link Founding}. Meanwhile Raft does not run. The node responds to membership queries and health probes, and rejects client requests of
+ * every protocol as not ready. Used by a single thread.
  */
 final class Lobby {
     private static final Logger LOG = LoggerFactory.getLogger(Lobby.class);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
     private static final long ASK_EVERY_MILLIS = 200;
 
-    /** Nodes that start together meet within this time. Until then they poll more often, and start no servers for clients. */
+    /** Time within which nodes that start together usually find each other. During it, a node polls faster and opens no client ports. */
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
     private static final long ASK_AT_FIRST_EVERY_MILLIS = 25;
 
-    /** The node listens at the same ports right after: they must have been given back, however slow the machine is. */
+    /** Timeout for closing a temporary server. Long enough for a slow machine, because the node binds the same ports right afterwards. */
     private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
 
     private final NodeConfig config;
@@ -83,13 +83,13 @@ final class Lobby {
                 membership,
                 new ReplacementGrpcClient(config.cluster().id(), tls, clock),
                 clock,
-                Runnable::run); // no client is served yet, so a write may block the connection's thread
+                Runnable::run); // no clients are served yet, so a disk write may block the connection's thread
     }
 
-    /** Waits, for as long as it takes, until the node has a part in the cluster. The peer port stays open until {@link #close}. */
+    /** Waits without a timeout until the node has bootstrapped or joined the cluster. The peer port stays open until {@link #close}. */
     void await() throws IOException, PortInUseException, InterruptedException {
         if (decided(List.of())) {
-            return; // alone
+            return; // single-node cluster
         }
         Rooms rooms = Rooms.of(config, clock);
         List<Door> doors = List.of();
@@ -105,7 +105,7 @@ final class Lobby {
                     }
                 }
                 membership.awaitPart(doors.isEmpty() ? ASK_AT_FIRST_EVERY_MILLIS : ASK_EVERY_MILLIS);
-                tls.reload(); // it may wait for longer than a certificate lasts, or for the very root that it lacks
+                tls.reload(); // the wait may outlast a certificate, or be caused by a missing CA
             }
         } finally {
             for (Door door : doors) {
@@ -118,14 +118,14 @@ final class Lobby {
                 membership.phase() == Phase.JOINED ? "joined" : "founded");
     }
 
-    /** Frees the peer port. Called as late as possible, because the other founders may still have to reach this node. */
+    /** Frees the peer port. Call this as late as possible, because the other bootstrap nodes may still need to reach this node. */
     void close() throws InterruptedException {
         if (forPeers != null) {
             forPeers.close(STOP_WITHIN);
         }
     }
 
-    /** Returns a server for every client port, with HTTP last: once a probe succeeds, all ports respond. */
+    /** Returns a server for every client port, with HTTP last, so that all ports respond once a health probe succeeds. */
     private List<Door> doors(Rooms rooms) {
         HttpPorts http = new HttpPorts(config, tls, rooms);
         http.add(() -> List.of(new ProbeRoutes(this::status)));
@@ -198,7 +198,7 @@ final class Lobby {
         return new MembershipGrpcClient(config.cluster().id(), config.node().id(), addresses, tls, clock);
     }
 
-    /** Those who answer in time. */
+    /** Queries the other members for their membership state, and returns the responses that arrive in time. */
     private List<Standing> ask(MembershipGrpcClient others) {
         Set<String> otherClusters = new ConcurrentSkipListSet<>();
         List<CompletableFuture<Optional<Standing>>> asked = config.cluster().members().stream()
@@ -217,7 +217,10 @@ final class Lobby {
         return answers;
     }
 
-    /** The id of a recovered cluster is not in the configuration, so a node with an empty directory learns it from the members. */
+    /**
+     * Restarts the node under the given cluster id if its cluster was recovered with that id. The new id is not in the configuration, so a
+     * node with an empty data directory learns it from the members.
+     */
     private void followIfRecovered(String clusterId) {
         ClusterConfig own = config.cluster();
         if (own.id().equals(own.configuredId())

@@ -12,27 +12,27 @@ import java.util.logging.LogManager;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures the log, in code: Logback's XML configuration loads 500 classes. The system property {@code logback.configurationFile}
- * replaces it. To be called before anything logs.
+ * Configures Logback programmatically, because its XML configuration loads 500 classes. If the system property
+ * {@code logback.configurationFile} is set, that file is used instead. Must run before anything is logged.
  */
 final class LogSetup {
     private static final Map<String, Level> LEVELS = Map.of(
             Logger.ROOT_LOGGER_NAME,
             Level.WARN,
-            // Ratis reports a peer that is down many times a second. The node logs what an operator needs to know about
-            // it.
+            // Ratis warns many times a second about a peer that is down. The node logs such outages itself.
             "org.apache.ratis",
             Level.ERROR,
             "org.apache.ratis.server.impl.LeaderElection",
             Level.WARN,
-            // Armeria registers its meters once for each server of a process, with a registry that keeps none of them.
+            // Micrometer warns because Armeria registers its meters again for each server, in a registry that discards
+            // them.
             "io.micrometer.core.instrument.MeterRegistry",
             Level.ERROR,
-            // A line for each reader that is disconnected.
+            // Would log a line for each slow reader that is disconnected.
             "io.netty.handler.ssl.SslHandler",
             Level.ERROR,
-            // A stack trace for each oversized request, cancelled call and invalid frame: any caller could fill the
-            // disk.
+            // Would log a stack trace for each oversized request, cancelled call and invalid frame, so any client could
+            // fill the disk.
             "io.grpc.netty.NettyServerStream",
             Level.ERROR,
             "io.grpc.netty.NettyServerHandler",
@@ -47,7 +47,8 @@ final class LogSetup {
     static void apply(LogConfig config) {
         LogManager.getLogManager().reset();
         java.util.logging.Logger.getLogger("").addHandler(new JdkLog());
-        System.setProperty("registry.log.level", config.level().name()); // for a user's configuration file
+        // for use in a custom Logback configuration file
+        System.setProperty("registry.log.level", config.level().name());
         if (System.getProperty("logback.configurationFile") == null
                 && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             configure(context, config);

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
-/** The process of a node, or one of its {@link OfflineCommands}. If it fails, it exits with one line on standard error. */
+/** Runs a node, or one of the {@link OfflineCommands}. On failure, prints one line to standard error and exits. */
 public final class Main {
     private Main() {}
 
-    /** Runs a command, or starts the node and runs until it is told to stop. */
+    /** Runs an offline command, or starts the node and runs until the process receives a termination signal. */
     public static void main(String[] args) throws InterruptedException {
         try {
             Arguments arguments = Arguments.parse(args);
@@ -53,15 +53,16 @@ public final class Main {
         }
     }
 
-    /** The result depends on the data directory, which holds the id of a recovered cluster. */
+    /** Loads the configuration. The result also depends on the data directory, which stores the id of a recovered cluster. */
     private static NodeConfig load(Arguments arguments) {
         return NodeConfigLoader.load(Path.of(arguments.config()), System.getenv());
     }
 
     private static void setLibraryDefaults() {
-        // One connection of TLS 1.2 could ask for handshakes without end. HTTP/2 forbids it (RFC 9113, 9.2.1).
+        // A TLS 1.2 client could otherwise renegotiate endlessly. HTTP/2 forbids renegotiation (RFC 9113, 9.2.1).
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-        // Both Nettys, ours and Ratis', would take a stack trace of every 128th buffer. Tests within one JVM still do.
+        // Netty, and its shaded copy in Ratis, would record a stack trace for every 128th buffer. In-process tests keep
+        // leak detection.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         System.getProperties().putIfAbsent("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "disabled");
         // Netty would initialize Flight Recorder with the first buffer, which takes 80 ms.
@@ -85,10 +86,10 @@ public final class Main {
             Recovery.adopt(config, recovered.clusterId());
             started.complete(Node.start(load(arguments), faults));
         }
-        new CountDownLatch(1).await(); // until a signal
+        new CountDownLatch(1).await(); // blocks until a signal terminates the process
     }
 
-    /** One that has no part in the cluster yet has nothing to stop. */
+    /** The shutdown hook. Stops the node gracefully, unless the node is still starting or waiting to join the cluster. */
     private static void stop(CompletableFuture<Node> started, FaultHandler faults, UncaughtExceptions uncaught) {
         uncaught.stopping();
         Optional<String> left = started.isDone() ? started.join().stop() : Optional.empty();
@@ -96,15 +97,15 @@ public final class Main {
                 FaultKind.STOP_TIMEOUT,
                 "the node does not stop: " + hanging + " (what was acknowledged is on the disk)",
                 null));
-        // The JVM itself would end with 128 plus the signal, as if it had been killed.
+        // The JVM would otherwise exit with 128 plus the signal number, as if it had been killed.
         Runtime.getRuntime().halt(ExitCode.OK.number());
     }
 
     private static void end(ExitCode code, String message) {
-        // In any locale: System.err would have question marks for umlauts.
+        // Writes UTF-8 in any locale: System.err may replace non-ASCII characters with question marks.
         PrintStream error = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         error.println("registry-node: " + message);
         error.flush();
-        Runtime.getRuntime().halt(code.number()); // threads of libraries must not keep it alive
+        Runtime.getRuntime().halt(code.number()); // library threads must not keep the process alive
     }
 }

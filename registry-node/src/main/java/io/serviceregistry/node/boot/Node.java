@@ -89,10 +89,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One node of the cluster: makes its parts, starts them in order, and stops them in the reverse. {@link #start} and
- * {@link #stop} are called by one thread each.
- */
+/** One node of the cluster. Creates its components, starts them in order, and stops them in reverse order. */
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
@@ -100,7 +97,7 @@ public final class Node {
     private static final Duration ADDRESSES_PERIOD = Duration.ofSeconds(1);
     private static final Duration WATCH_PERIOD = Duration.ofSeconds(1);
 
-    /** For a door that has been drained, or has nothing to drain. */
+    /** Timeout for closing a server whose requests have already been drained. */
     private static final Duration TO_CLOSE = Duration.ofMillis(500);
 
     private final NodeConfig config;
@@ -132,7 +129,7 @@ public final class Node {
     private volatile boolean stopping;
     private volatile boolean proposing = true;
 
-    /** Builds the parts that Raft needs. The APIs for clients are built by {@link #startParts}, while Raft starts. */
+    /** Creates the components that Raft needs. {@link #startParts} creates the client APIs later, while Raft starts. */
     Node(
             NodeConfig config,
             Tls tls,
@@ -275,7 +272,7 @@ public final class Node {
         return bound;
     }
 
-    /** What the node says of its disk. */
+    /** Provides the storage fields of the node's status. */
     private record Storage(RatisNode raft, DiskWatch diskWatch) implements NodeSelf.Storage {
         @Override
         public boolean isAlive() {
@@ -332,24 +329,24 @@ public final class Node {
     }
 
     /**
-     * Starts a node. On return it takes part in the cluster and listens; whether it can serve is said by its health. With an empty
-     * data directory this takes until the cluster is founded, or the node is invited to it: a caller may interrupt that.
+     * Starts a node. On return, the node is a cluster member and listens on its ports, but may not be ready yet. With an empty data
+     * directory, blocks until the node has bootstrapped or joined the cluster, or the thread is interrupted.
      *
-     * @param faults told when the node cannot go on
-     * @throws StartException when it cannot start; nothing of it is left running then
+     * @param faults notified of fatal errors
+     * @throws StartException if the node fails to start; none of its components is left running
      */
     public static Node start(NodeConfig config, FaultHandler faults) throws StartException {
         return start(config, faults, NodeParts.STANDARD);
     }
 
-    /** With parts that a test chooses; otherwise as the public one. */
+    /** Like {@link #start(NodeConfig, FaultHandler)}, with components that a test replaces. */
     static Node start(NodeConfig config, FaultHandler faults, NodeParts parts) throws StartException {
         return new NodeStart(config, faults, parts).run();
     }
 
     /**
-     * Starts Raft on another thread, and meanwhile the servers: for peers, for gRPC, then the others. The election and the replay of
-     * the log overlap with building the servers, and liveness probes succeed while a large state is loaded.
+     * Starts Raft on another thread, and meanwhile the servers: peer, gRPC, then the others. The election and the log replay overlap with
+     * building the servers, and liveness probes succeed while a large state is loading.
      */
     void startParts() throws IOException, PortInUseException {
         auth.start(config.tls().reloadEvery(), threads.certificates(), threads.issuer(), threads.audit());
@@ -360,7 +357,7 @@ public final class Node {
             open(forNodes);
             forClients.get().openAll(this::open);
         } finally {
-            member.exceptionally(failure -> null).join(); // Ratis must not be closed while it starts.
+            member.exceptionally(failure -> null).join(); // Ratis must not be closed while it is starting.
         }
         member.join();
         if (config.backup().dir().isPresent()) {
@@ -381,7 +378,7 @@ public final class Node {
         try {
             door.start();
         } finally {
-            doors.add(door); // One that has failed to start may hold threads, too.
+            doors.add(door); // A server that failed to start may still have threads to stop.
         }
         sayWhetherServing();
     }
@@ -417,7 +414,7 @@ public final class Node {
 
     private void watchMember() {
         NodeWatch watch = new NodeWatch(raft, peers, this::others, removal::tookPlace, faults, () -> stopping);
-        // By delay, not by rate: what a pause has missed must not be made up for in a burst of looks.
+        // Uses a fixed delay, because a fixed rate would run the missed checks in a burst after a pause of the process.
         threads.watchdog()
                 .scheduleWithFixedDelay(watch, WATCH_PERIOD.toMillis(), WATCH_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -441,7 +438,7 @@ public final class Node {
         }
     }
 
-    /** Once a second: how fresh is our view, can we serve, and must we lead? */
+    /** Runs once a second: ticks the components, refreshes the view with a read barrier, and publishes the node's readiness. */
     private void lookAround() {
         quarantine.act();
         repair.tick();
@@ -461,22 +458,21 @@ public final class Node {
         doors.forEach(door -> door.serving(ready));
     }
 
-    /** True when this node can serve: it has caught up since it started, and knows a leader. */
+    /** Returns true if this node can serve requests: it has caught up since it started, and has a known leader. */
     public boolean isReady() {
         return self.status().ready();
     }
 
-    /** The feature level of its state. */
+    /** Returns the feature level of this node's replicated state. */
     int featureLevel() {
         return replica.state().views().current().image().featureLevel();
     }
 
     /**
-     * Stops in order: no new calls, those under way finish, leadership moves, everything closes. May be called by several
-     * threads: the first one does it, the others wait for it.
+     * Stops the node gracefully: rejects new requests, drains those in flight, transfers leadership and closes all components. Thread-safe:
+     * the first caller stops the node, and other callers wait for it.
      *
-     * @return what did not end within its bound, in words; empty when everything did. What was acknowledged is on the disk
-     *     either way
+     * @return a message that names the step that timed out, or empty if none did. Acknowledged writes are on disk in either case
      */
     public Optional<String> stop() {
         stop.run();

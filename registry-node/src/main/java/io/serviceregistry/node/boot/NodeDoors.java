@@ -39,7 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** The doors of a node for clients, all with the same use cases behind them. A further one is a line in {@link #openAll}. */
+/** Builds a node's protocol servers for clients, which all call the same API operations. Add a new protocol in {@link #openAll}. */
 record NodeDoors(
         NodeConfig config,
         Tls tls,
@@ -54,12 +54,12 @@ record NodeDoors(
         NodeThreads threads) {
     private static final int SHARE_OF_READ_BACK = 64;
 
-    /** Starts a server, and stops it with the node. */
+    /** Starts a server, and registers it to be stopped with the node. */
     interface Opener {
         void open(Door door) throws IOException, PortInUseException;
     }
 
-    /** Builds and starts the enabled servers. gRPC listens before any class of the HTTP server is loaded. */
+    /** Builds and starts the enabled servers. The gRPC port is listening before any class of the HTTP server is loaded. */
     void openAll(Opener opener) throws IOException, PortInUseException {
         CallMeters calls = new CallMeters(metrics);
         List<BindableService> api = PublicApi.of(useCases, gate, cluster, consensus, threads.backups(), threads.rpc());
@@ -148,7 +148,10 @@ record NodeDoors(
                 config.eureka().peers(), local, NodeThreads.named(config.node().id() + "-eureka"));
     }
 
-    /** Some are made at a time, one on each thread, and together they are to leave the registry most of the heap. */
+    /**
+     * Returns the maximum encoded size of a response that the REST API converts to JSON. Each thread may convert one at a time, and
+     * together they must leave most of the heap to the registry.
+     */
     private static int maxReadBack() {
         return (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / SHARE_OF_READ_BACK);
     }

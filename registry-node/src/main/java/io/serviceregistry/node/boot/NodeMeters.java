@@ -36,7 +36,7 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The one table from what the parts of a node count to metrics. */
+/** Registers the counters and gauges of a node's components as metrics. */
 final class NodeMeters {
     private static final double MILLIS = 1_000;
     private static final double NANOS = 1_000_000_000;
@@ -47,7 +47,7 @@ final class NodeMeters {
         this.metrics = metrics;
     }
 
-    /** What the node says of itself. Taken once for each scrape, so that what one scrape shows belongs together. */
+    /** Binds the metrics that come from the node's status. The status is read once per scrape, so that their values are consistent. */
     void bindStatus(Supplier<NodeStatus> source) {
         StatusAtScrape status = new StatusAtScrape(source);
         metrics.beforeEachScrape(status::take);
@@ -127,8 +127,7 @@ final class NodeMeters {
         ConsensusView consensus = raft.consensus();
         metrics.gauge(Metric.RAFT_COMMIT_INDEX, consensus::commitIndex);
         metrics.gauge(Metric.RAFT_APPLIED_INDEX, consensus::appliedIndex);
-        // The applied index first: what is applied in between makes the lag larger by what is under way, never
-        // negative.
+        // Reads the applied index first, so that entries applied between the two reads cannot make the lag negative.
         metrics.gauge(Metric.RAFT_APPLY_LAG, () -> {
             long applied = consensus.appliedIndex();
             return Math.max(0, consensus.commitIndex() - applied);
@@ -144,7 +143,8 @@ final class NodeMeters {
         bindWrites(replica.writes(), replica.renewals(), replica.state().counts());
         bindWatches(replica.state().watches());
         Views views = replica.state().views();
-        // Beyond the status, which names a bounded number of held services.
+        // Counted from the state, because the node's status lists only a limited number of services in
+        // self-preservation.
         metrics.gauge(Metric.SERVICES_HELD, () -> held(views.current().image()));
     }
 
@@ -205,7 +205,7 @@ final class NodeMeters {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    /** The status that the scrape under way shows. */
+    /** The node status as read at the start of the current scrape. */
     private final class StatusAtScrape {
         private final Supplier<NodeStatus> source;
         private volatile NodeStatus latest;

@@ -16,41 +16,41 @@ import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 
 /**
- * The parts of a node that tests replace by worse ones, to see that they are missed. Production runs {@link #STANDARD} and
- * has no way to choose.
+ * Lets tests observe or replace components of a node, for example to verify that a deliberately broken one is detected. Production always
+ * uses {@link #STANDARD}.
  */
 interface NodeParts {
     NodeParts STANDARD = new NodeParts() {};
 
-    /** The member of the Raft group. */
+    /** Creates the node's Raft member. */
     default RatisNode raft(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         return new RatisNode(settings, surroundings);
     }
 
-    /** The highest feature level that the node understands. */
+    /** Returns the highest feature level that the node supports. */
     default int supportedLevel() {
         return FeatureLevel.NEWEST;
     }
 
-    /** Told what each use case asks the gate for. */
+    /** Called whenever an API operation requests admission for an action. */
     default void atTheGate(Caller caller, Action action) {}
 
-    /** What its ports take. */
+    /** Returns the connection limits of the node's ports. */
     default Rooms rooms(NodeConfig config, Clock clock) {
         return Rooms.of(config, clock);
     }
 
-    /** What its probes reach. */
+    /** Returns the rule for the addresses that health check probes may connect to. */
     default AddressRule reach(AddressRule configured) {
         return configured;
     }
 
-    /** What the write path proposes to. */
+    /** Returns the replicator to which the write path proposes log entries. */
     default Replicator replicator(RatisNode raft, Views views) {
         return raft.replicator();
     }
 
-    /** What linearizable reads of clients wait for. */
+    /** Returns the read barrier that linearizable client reads wait for. */
     default ReadBarrier readBarrier(RatisNode raft, Views views, ReadBarrier standard) {
         return standard;
     }

@@ -15,9 +15,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** From the operator's configuration to what the parts ask for. */
+/** Converts the node's configuration into the settings of its components. */
 final class NodeSettings {
-    /** How long another node may take to confirm a read before it is asked again. */
+    /** Time to wait for another node to confirm a linearizable read before the request is retried. */
     private static final Duration READ_ATTEMPT = Duration.ofMillis(500);
 
     private NodeSettings() {}
@@ -56,7 +56,7 @@ final class NodeSettings {
                 config.auth().closed());
     }
 
-    /** A quarter of the heap for responses, and half of it for open calls: with 256 MiB, 10,000 watches by HTTP. */
+    /** Returns the memory limits: a quarter of the heap for responses, and half for open calls (10,000 HTTP watches with 256 MiB). */
     static ResponseBudget responseBudget(Executor executor, Clock clock) {
         long heap = Runtime.getRuntime().maxMemory();
         return new ResponseBudget(heap / 4, heap / 2, executor, clock);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The start of a node: opens the data directory, waits for a cluster if it is empty, and turns failures into exit codes. */
+/** Starts a node: opens the data directory, waits to bootstrap or join if the directory is empty, and maps failures to exit codes. */
 final class NodeStart {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
@@ -52,7 +52,7 @@ final class NodeStart {
                     directory.raft(),
                     config.cluster().id(),
                     NodeThreads.once(config.node().id() + "-preload"));
-            // Once the directory is there, in which the audit file may be.
+            // Must follow the creation of the data directory, which may contain the audit log.
             Auth auth = Auth.of(config.auth(), config.budget(), config.audit(), new SystemClock());
             Membership membership = membership(directory);
             requireFreePorts(tls);
@@ -99,7 +99,9 @@ final class NodeStart {
         return membership;
     }
 
-    /** The servers start after Raft. Without this check, a node with a busy port would found or join a cluster, and then exit. */
+    /**
+     * Fails early if a port is in use. The servers start after Raft, so the node would otherwise bootstrap or join a cluster and then exit.
+     */
     private void requireFreePorts(Tls tls) throws PortInUseException, IOException {
         for (Listener listener : Listener.all(config, tls, Rooms.of(config, new SystemClock()))) {
             listener.requireFree();

@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The end of a node in good order: no new calls, those under way finish, leadership moves, everything closes. */
+/** Stops a node gracefully: rejects new requests, drains those in flight, transfers leadership and closes all components. */
 final class NodeStop {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStop.class);
 
-    /** For doors that part with their callers in order, after the time that these had. */
+    /** Time after the drain timeout in which the servers close their client connections gracefully. */
     private static final Duration PARTING = Duration.ofSeconds(2);
 
-    /** For a step that keeps to its bound by itself to come back. */
+    /** Extra time for a shutdown step to return after its own timeout has elapsed. */
     private static final Duration SLACK = Duration.ofSeconds(1);
 
     private final String nodeId;
@@ -42,10 +42,10 @@ final class NodeStop {
     }
 
     /**
-     * Does it.
+     * Runs the shutdown steps.
      *
-     * @param close the last step
-     * @return what did not end within its bound, in words; empty when everything did
+     * @param close the last step, which closes the components
+     * @return a message that names the step that timed out, or empty if none did
      */
     Optional<String> run(BoundedSteps.Body close) throws InterruptedException {
         LOG.info("Node {} stops", nodeId);
@@ -56,12 +56,12 @@ final class NodeStop {
                 .run();
     }
 
-    /** Lets the calls under way end, and meanwhile writes what the next start would have to apply again. */
+    /** Drains the requests in flight. Meanwhile takes a snapshot, so that the next start has fewer log entries to replay. */
     private void drain() throws InterruptedException {
         Duration bound = bounds.drain();
         CompletableFuture<Void> snapshot =
                 raft.snapshotBeforeStop(bound).completeOnTimeout(null, bound.toMillis(), TimeUnit.MILLISECONDS);
-        doors.forEach(Door::stopTaking); // first: who follows a node's health hears of it before calls fail
+        doors.forEach(Door::stopTaking); // first, so that health watchers are notified before requests fail
         gate.stop();
         for (Door door : doors) {
             door.drain(bound);
@@ -78,7 +78,7 @@ final class NodeStop {
                 .handle((done, failure) -> failure == null)
                 .completeOnTimeout(false, bound.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        // If nobody takes it, the others elect a leader when they miss this one.
+        // If the transfer fails, the other nodes elect a leader after their election timeout.
         LOG.info("Leadership {}", moved ? "was handed over" : "was not taken over in time");
     }
 }

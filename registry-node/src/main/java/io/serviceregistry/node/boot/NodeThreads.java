@@ -16,27 +16,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads of a node beside those of its libraries. All daemons: the process ends when the node says so.
+ * The executors of a node, apart from those of its libraries. All threads are daemons, so they never keep the process alive.
  *
- * @param timer deadlines and periodic looks; runs short tasks only
- * @param renewal the tick of the renewals
- * @param completions where answers are made out of results
- * @param rpc where calls of clients begin
- * @param rpcRenewals where their renewals by gRPC begin
- * @param watchMarks keeps the watches in order; one thread
- * @param watchFanout sends them what they wait for
- * @param checks decides which checks this node runs, and what it reports of them
+ * @param timer runs timeouts and periodic checks; for short tasks only
+ * @param renewal flushes batches of lease renewals
+ * @param completions builds responses from the results of reads and writes
+ * @param rpc starts client calls
+ * @param rpcRenewals starts gRPC lease renewal calls
+ * @param watchMarks maintains the watch subscriptions; a single thread
+ * @param watchFanout sends events to watches
+ * @param checks decides which health checks this node runs and which results it reports
  * @param snapshot writes one snapshot at a time
- * @param disk does what may block for as long as the disk does
- * @param requests asks Ratis for what it does under its lock, and waits for that as long as the disk does; refuses what it has
- *     no room for
- * @param pages makes what scrapers ask for, one page at a time; refuses what it has no room for
- * @param backups each writes one backup, for as long as its caller reads; refuses a third
+ * @param disk runs tasks that may block while the disk is stalled
+ * @param requests makes Ratis calls that take its lock and may block on the disk; rejects tasks if its queue is full
+ * @param pages builds responses for scrapers, one at a time; rejects tasks if its queue is full
+ * @param backups streams up to two backups, each as fast as its client reads; rejects a third
  * @param scheduledBackups writes to {@code backup.dir}, which may hang; its thread starts only if that is set
- * @param certificates reads the files of TLS and of operators, which may lie on a volume that hangs
- * @param issuer fetches the keys of the issuer of JWTs
+ * @param certificates reloads the TLS and operator files, whose volume may hang
+ * @param issuer fetches the signing keys of the JWT issuer
  * @param audit writes the audit log
- * @param watchdog looks after the Raft member; nothing else, so that nothing else can hold it up
+ * @param watchdog monitors the Raft member and runs nothing else, so that no other task can delay it
  */
 record NodeThreads(
         ScheduledThreadPoolExecutor timer,
@@ -57,21 +56,21 @@ record NodeThreads(
         ScheduledThreadPoolExecutor issuer,
         ScheduledThreadPoolExecutor audit,
         ScheduledThreadPoolExecutor watchdog) {
-    /** More scrapers than any cluster needs; each gets its answer before its next scrape, or none. */
+    /** Maximum number of queued scrapes. Exceeds the scrapers of any cluster, and keeps a scrape from waiting until the next one is due. */
     private static final int MAX_WAITING_PAGES = 16;
 
-    /** The node itself has some five; the rest are operators' who ask again and again. */
+    /** Maximum number of queued Ratis calls. The node itself needs about five; the rest is for repeated operator requests. */
     private static final int MAX_WAITING_REQUESTS = 64;
 
-    /** One that hangs must not keep the operator from another. */
+    /** Maximum number of concurrent backups. Two, so that one stalled backup does not block the next. */
     private static final int MAX_BACKUPS = 2;
 
     private static final int THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
-    /** Starts none yet; what fails unseen on a scheduled one is a fault. */
+    /** Creates the executors without starting their threads. An exception from a scheduled task is reported as a fatal error. */
     static NodeThreads create(String nodeId, FaultHandler faults) {
         ScheduledThreadPoolExecutor timer = scheduler(nodeId + "-timer", faults);
-        timer.setRemoveOnCancelPolicy(true); // a deadline is set for each call, and nearly all are cancelled
+        timer.setRemoveOnCancelPolicy(true); // every call sets a timeout, and nearly all are cancelled
         return new NodeThreads(
                 timer,
                 scheduler(nodeId + "-renewal", faults),
@@ -98,7 +97,7 @@ record NodeThreads(
     }
 
     private static ExecutorService pool(ThreadFactory factory) {
-        // The queue is bounded by the calls under way.
+        // The number of calls in flight bounds the queue.
         return new ThreadPoolExecutor(THREADS, THREADS, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
     }
 
@@ -107,7 +106,7 @@ record NodeThreads(
     }
 
     private static ExecutorService checks(ThreadFactory factory) {
-        // The queue is bounded by the probes under way, some of which end after the node.
+        // The number of probes in flight bounds the queue. Results that arrive after shutdown are discarded.
         return new ThreadPoolExecutor(
                 1,
                 1,
@@ -131,7 +130,7 @@ record NodeThreads(
         };
     }
 
-    /** Runs each task on a new thread, for work that happens once. */
+    /** Returns an executor that runs each task on a new thread, for one-time work. */
     static Executor once(String name) {
         return task -> named(name).newThread(task).start();
     }

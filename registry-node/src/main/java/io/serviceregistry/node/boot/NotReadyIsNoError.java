@@ -6,8 +6,8 @@ import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 
 /**
- * Leaves out of the log that Ratis refused a message because its member starts or stops. {@code RaftServerImpl.appendEntriesAsync} calls
- * this an error, though every planned restart has it, and the leader sends again.
+ * Drops the error that Ratis logs if it rejects a message because its member is starting or stopping.
+ * {@code RaftServerImpl.appendEntriesAsync} logs this error during every planned restart, and the leader simply retries.
  */
 final class NotReadyIsNoError extends Filter<ILoggingEvent> {
     private static final String RATIS = "org.apache.ratis.";

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 
 /** The commands that work on the data directory of a stopped node. Each prints its summary as the last line. */
 final class OfflineCommands {
-    /** In place of a backup file: standard input or output, for a container that shares no directory with its host. */
+    /** The file name for standard input or output, which is useful in a container that shares no directory with its host. */
     private static final String STREAM = "-";
 
     private final NodeConfig config;
@@ -34,7 +34,7 @@ final class OfflineCommands {
     void salvage() throws StartException {
         boolean toStream = arguments.file().equals(STREAM);
         if (toStream) {
-            System.setOut(System.err); // nothing else may get into the backup
+            System.setOut(System.err); // keeps all other output out of the backup stream
         }
         Salvage salvage = Salvage.of(config, Version.CURRENT);
         if (toStream) {
@@ -45,7 +45,7 @@ final class OfflineCommands {
         salvage.report().forEach(System.out::println);
     }
 
-    /** Restores or recovers. */
+    /** Runs {@code --restore} or {@code --recover}. */
     void restore() throws StartException {
         LogSetup.apply(config.log());
         if (!arguments.file().equals(STREAM)) {
@@ -53,7 +53,8 @@ final class OfflineCommands {
             return;
         }
         try {
-            Path copy = Files.createTempFile("standard-input-", ".backup"); // a backup is verified before it is read
+            // the backup is read twice: first to verify it
+            Path copy = Files.createTempFile("standard-input-", ".backup");
             try {
                 try (OutputStream out = Files.newOutputStream(copy)) {
                     System.in.transferTo(out);

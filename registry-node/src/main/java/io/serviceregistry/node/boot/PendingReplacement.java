@@ -15,17 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the replacement of this node's disk from the invitation until the node votes, also after a restart. With {@code
- * membership.auto-replace} it keeps requesting the addition, which a leader change or a crash may have aborted.
+ * Tracks the replacement of this node after a disk loss, from the invitation until the node is a voter, and across restarts. With
+ * {@code membership.auto-replace}, keeps requesting to be added, because a leader change or a crash may have aborted the addition.
  *
- * @param ready true if the node has caught up since it started; before that, its voters may be those from before the removal
+ * @param ready true if the node has caught up since it started; until then, its voter list may predate its removal
  */
 record PendingReplacement(
         NodeConfig config, Membership membership, ConsensusView consensus, BooleanSupplier ready, NodeThreads threads) {
     private static final Logger LOG = LoggerFactory.getLogger(PendingReplacement.class);
     private static final long POLL_MILLIS = 250;
 
-    /** Starts polling. The polling ends with the replacement, or when the node's threads stop. */
+    /** Starts polling. Polling stops when the replacement completes or the node's executors shut down. */
     void start(Tls tls) {
         Clock clock = new SystemClock();
         poll(new ReplacementRequester(

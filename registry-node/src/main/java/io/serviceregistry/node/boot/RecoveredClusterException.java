@@ -1,6 +1,6 @@
 package io.serviceregistry.node.boot;
 
-/** A node with an empty directory has found that its cluster was recovered, and must start again under the new cluster id. */
+/** Thrown if a node with an empty data directory detects that its cluster was recovered. The node must restart with the new cluster id. */
 final class RecoveredClusterException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -26,9 +26,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Loads the classes that a node needs for its start and its first calls, for {@code bin/class-archive}. Three nodes form a cluster on
- * free loopback ports and serve {@link RehearsalCalls}; one of them then restarts from its snapshot. Their data stays in the working
- * directory. TLS and the optional APIs are left out, because the whole archive is resident in every node.
+ * The training run for {@code bin/class-archive}: loads the classes that a node needs for its start and its first requests. Three nodes
+ * form a cluster on free loopback ports and serve {@link RehearsalCalls}, then one restarts from its snapshot. Their data stays in the
+ * working directory. TLS and the optional APIs are omitted, because the whole archive is resident in every node.
  */
 final class Rehearsal {
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -85,7 +85,7 @@ final class Rehearsal {
         while (!node.isReady()) {
             LockSupport.parkNanos(READY_POLL.toNanos());
         }
-        // Any response will do: an election may come between.
+        // The status codes are ignored, because an election may fail a request.
         HttpURLConnection register = request(config, "/register");
         register.setDoOutput(true);
         register.getOutputStream().write("{\"service\":\"a\",\"address\":\"a:1\"}".getBytes(StandardCharsets.UTF_8));

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Schedules the tick of a {@link RenewalBatcher} only while renewals wait, at the same instants as a fixed-rate timer would. */
+/** Schedules the tick of a {@link RenewalBatcher} only while renewals are pending, at the same instants as a fixed-rate timer would. */
 final class RenewalTicks {
     private RenewalTicks() {}
 

@@ -26,7 +26,8 @@ record ScheduledBackups(NodeConfig config, Cluster roster, Replica replica) impl
     void start(Membership membership, NodeMetrics metrics, ScheduledExecutorService thread) {
         BackupSeries series = new BackupSeries(
                 roster.id(), config.node().id(), membership.standing().record().founders());
-        // The log grows by raft.snapshot-size between snapshots, and is purged in whole segments.
+        // Reserves disk space for the Raft log, which grows by raft.snapshot-size between snapshots and is purged in
+        // whole segments.
         long reserveBytes = config.raft().snapshotBytes() + 2 * config.raft().logSegmentBytes();
         BackupDirectory directory = new BackupDirectory(
                 config.backup().dir().orElseThrow(), series, config.node().dataDir(), reserveBytes);

@@ -9,7 +9,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** The log as text. An event is one line, its stack trace too: messages of exceptions hold what callers sent. */
+/** Encodes each log event, including its stack trace, as one escaped line of text. Exception messages may contain client input. */
 final class TextLines extends EncoderBase<ILoggingEvent> {
     private final DateTimeFormatter time = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
             .withZone(ZoneId.systemDefault());

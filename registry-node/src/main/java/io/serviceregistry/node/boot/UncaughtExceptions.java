@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The judge of every exception that ends a thread of the process: a thread that dies of something nobody expected leaves a
- * node that looks alive and is not. Only while the node stops may threads die of finding the others gone.
+ * Reports every uncaught exception as a fatal error, because a node that has lost a thread would still appear healthy. During shutdown the
+ * exception is only logged, because a thread may then fail when another component has already stopped.
  */
 final class UncaughtExceptions implements Thread.UncaughtExceptionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(UncaughtExceptions.class);
@@ -19,7 +19,7 @@ final class UncaughtExceptions implements Thread.UncaughtExceptionHandler {
         this.faults = faults;
     }
 
-    /** The node is being stopped. */
+    /** Marks the node as shutting down. Later uncaught exceptions are only logged. */
     void stopping() {
         stopping = true;
     }

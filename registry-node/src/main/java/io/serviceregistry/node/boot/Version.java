@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The version of this build. */
 final class Version {
-    /** As in the jar's manifest; "development" when the classes do not come from a jar. */
+    /** The version in the jar's manifest, or "development" if the classes are not loaded from a jar. */
     static final String CURRENT = of(Version.class.getPackage().getImplementationVersion());
 
     private Version() {}

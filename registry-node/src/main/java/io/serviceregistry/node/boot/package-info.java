@@ -1,4 +1,4 @@
-/** Starting and stopping a node: the only package that sees everything, and the one that does nothing else. */
+/** Wires the components of a node together, and starts and stops them. This is the only package that depends on all others. */
 @NullMarked
 package io.serviceregistry.node.boot;
 

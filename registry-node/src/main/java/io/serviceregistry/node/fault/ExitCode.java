@@ -1,36 +1,36 @@
 package io.serviceregistry.node.fault;
 
-/** How a node's process ends. The JVM itself uses 1, 3 (out of memory) and 128 plus a signal: not used here. */
+/** The exit codes of a node process. Avoids the codes that the JVM uses: 1, 3 (out of memory), and 128 plus a signal number. */
 public enum ExitCode {
-    /** Stopped as asked. */
+    /** The node stopped on request. */
     OK(0),
-    /** The command line is wrong. */
+    /** The command line is invalid. */
     USAGE(2),
-    /** The configuration is wrong. */
+    /** The configuration is invalid. */
     CONFIG(10),
-    /** A port is busy. */
+    /** A port is already in use. */
     PORT_BUSY(11),
-    /** The data directory cannot be used: unwritable, in use, or of another node or cluster. */
+    /** The data directory is not writable, is in use, or belongs to another node or cluster. */
     DATA_DIRECTORY(12),
-    /** The node could not start for another reason. */
+    /** The node failed to start for a reason that has no exit code of its own. */
     START_FAILED(13),
-    /** A backup cannot be restored: damaged, of the same cluster, or of a format that this version does not know. */
+    /** The backup cannot be restored: it is corrupt, has the same cluster id, or has a format that this version does not support. */
     BACKUP_REFUSED(14),
-    /** A member of the cluster that a backup is of still runs where it was, or may. */
+    /** A member of the cluster from which the backup was taken is, or may be, still running at its old address. */
     OLD_CLUSTER_RUNS(15),
-    /** A broken invariant: an exception in apply, an entry that cannot be decoded, a thread that died. */
+    /** An invariant is violated: applying a log entry threw, an entry cannot be decoded, or a thread died. */
     FAULT(70),
-    /** A stop took longer than its bound; what was acknowledged is on the disk. */
+    /** The graceful shutdown timed out. Acknowledged writes are on disk. */
     STOP_TIMEOUT(71),
-    /** The log, term and vote, or a snapshot cannot be written or read, or the disk was stuck beyond its limit. */
+    /** The Raft log, the term and vote, or a snapshot cannot be written or read, or the disk was stalled for too long. */
     DISK_FAILED(72),
-    /** Ratis closed this node's member by itself. */
+    /** Ratis closed this node's Raft member unexpectedly. */
     RAFT_CLOSED(73),
-    /** A leader that did not become ready in time, or a member that never took part. */
+    /** The node was elected leader but did not become ready in time, or its Raft member never became active in the cluster. */
     NOT_LEADING(74),
-    /** The node was removed from the cluster; started again on the same data directory it ends at once in the same way. */
+    /** The node was removed from the cluster. If restarted with the same data directory, it exits immediately with this code again. */
     REMOVED(75),
-    /** The cluster, or the data directory, is at a feature level that this version does not understand. */
+    /** The cluster or the data directory is at a feature level that this version does not support. */
     NEWER_LEVEL(76);
 
     private final int number;
@@ -39,7 +39,7 @@ public enum ExitCode {
         this.number = number;
     }
 
-    /** How a process ends that has met such a fault. */
+    /** Returns the exit code for a kind of fatal error. */
     public static ExitCode of(FaultKind kind) {
         return switch (kind) {
             case BROKEN_INVARIANT -> FAULT;
@@ -52,7 +52,7 @@ public enum ExitCode {
         };
     }
 
-    /** The process's exit code. */
+    /** Returns the numeric exit code. */
     public int number() {
         return number;
     }

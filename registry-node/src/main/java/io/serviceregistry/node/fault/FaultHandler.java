@@ -3,23 +3,20 @@ package io.serviceregistry.node.fault;
 import java.nio.channels.ClosedByInterruptException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Told of what a node must not survive. A node that is down is repaired; a node that is wrong spreads: so a fault ends
- * the node. Thread-safe.
- */
+/** Handles fatal errors by stopping the node: a stopped node can be repaired, but a faulty one spreads wrong data. Thread-safe. */
 public interface FaultHandler {
     /**
-     * Ends the node; does not return to the normal course of things. The first fault counts.
+     * Stops the node, which does not resume normal operation. Only the first fatal error is reported.
      *
-     * @param kind what an operator looks at first; decides the exit code
+     * @param kind the category of the error, which determines the exit code
      * @param what one sentence for the operator
-     * @param cause what was thrown; null when nothing was
+     * @param cause the exception, or null if there is none
      */
     void onFault(FaultKind kind, String what, @Nullable Throwable cause);
 
     /**
-     * The disk has failed, unless this thread was interrupted while it used it: that closes its file, and is how threads learn that
-     * the node stops.
+     * Reports a disk failure as a fatal error, unless an interrupt closed the file. Threads are interrupted when the node stops, so in that
+     * case this method only restores the interrupt status.
      */
     default void onDiskFailure(String what, Exception cause) {
         for (Throwable each = cause; each != null; each = each.getCause()) {

@@ -1,19 +1,19 @@
 package io.serviceregistry.node.fault;
 
-/** Why a node cannot go on, by what an operator would look at first. Each kind ends the process with a code of its own. */
+/** The categories of fatal errors, which guide an operator's diagnosis. Each has its own exit code. */
 public enum FaultKind {
-    /** The program is wrong or met what it does not understand: a broken invariant, an entry it cannot decode, a dead thread. */
+    /** A bug or unexpected data: a violated invariant, a log entry that cannot be decoded, or a dead thread. */
     BROKEN_INVARIANT,
-    /** Stopping did not come to its end in time. */
+    /** The graceful shutdown timed out. */
     STOP_TIMEOUT,
-    /** The log, term and vote, or a snapshot cannot be written or read, or the disk has been stuck beyond its limit. */
+    /** The Raft log, the term and vote, or a snapshot cannot be written or read, or the disk was stalled for too long. */
     DISK_FAILED,
-    /** The Raft library has closed this node's member by itself. */
+    /** The Raft library closed this node's member unexpectedly. */
     RAFT_CLOSED,
-    /** This node's member does not get where it must: a leader that never becomes ready, a member that never takes part. */
+    /** The Raft member is stuck: it is a leader that does not become ready, or it never becomes active in the cluster. */
     NOT_LEADING,
     /** This node was removed from the cluster. */
     REMOVED,
-    /** The cluster uses a feature level, or a command, that this version does not understand. */
+    /** The cluster uses a feature level or a command that this version does not support. */
     NEWER_LEVEL
 }

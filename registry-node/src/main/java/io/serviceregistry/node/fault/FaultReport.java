@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A fault in one line, for the operator: what, and why as far as the exceptions tell. */
+/** Formats a fatal error and its causes as one line for the operator. */
 public final class FaultReport {
     private static final int MAX_CAUSES = 4;
 
     private FaultReport() {}
 
-    /** The line; it holds no line break, whatever the exceptions say. */
+    /** Returns the message followed by up to four causes, with all line breaks replaced by spaces. */
     public static String line(String what, @Nullable Throwable cause) {
         List<String> parts = new ArrayList<>(List.of(what));
         for (Throwable each = cause; each != null && parts.size() <= MAX_CAUSES; each = each.getCause()) {
             String said = String.valueOf(each);
-            // Many wrap another by saying it again.
+            // A wrapping exception often repeats its cause in its own message.
             if (!parts.get(parts.size() - 1).endsWith(said)) {
                 parts.add(said);
             }

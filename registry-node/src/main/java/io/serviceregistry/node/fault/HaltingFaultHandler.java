@@ -16,15 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process at once, without any clean-up that could make things worse: one line on standard error, one message in
- * the log, and out.
+ * Reports a fatal error to standard error and to the log, then halts the JVM. Runs no cleanup, which could cause more damage.
  *
- * <p>Nothing may keep it from ending. The thread that met the fault speaks; if it does not come to an end with that,
- * because the log or memory is what has failed, a thread that has been waiting since the start ends the process instead.
- * Standard error comes first and is written past the locks of {@link System#err}.
+ * <p>The process must exit even if reporting blocks or fails, for example because logging or memory is the cause. A fallback thread,
+ * started in advance, therefore halts the JVM after a timeout. Standard error is written first, bypassing the locks of {@link System#err}.
  */
 public final class HaltingFaultHandler implements FaultHandler {
-    /** Long enough to write a line on a busy machine. */
+    /** Time allowed for reporting a fatal error before the JVM halts. Enough to write a line on a busy machine. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(HaltingFaultHandler.class);
@@ -36,7 +34,7 @@ public final class HaltingFaultHandler implements FaultHandler {
     private final AtomicReference<@Nullable Integer> ending = new AtomicReference<>();
     private final CountDownLatch begun = new CountDownLatch(1);
 
-    /** Ends the process with the code that {@code exitCode} has for the kind of the fault. */
+    /** Creates a handler that halts with the code that {@code exitCode} returns for the kind of error. */
     public HaltingFaultHandler(ToIntFunction<FaultKind> exitCode) {
         this(exitCode, new FileOutputStream(FileDescriptor.err), LAST_WORDS, Runtime.getRuntime()::halt);
     }
@@ -47,7 +45,7 @@ public final class HaltingFaultHandler implements FaultHandler {
         this.standardError = standardError;
         this.lastWords = lastWords;
         this.halt = halt;
-        // Made now: when memory has run out no thread can be made any more.
+        // Started now, because no thread can be created once memory has run out.
         Thread last = new Thread(this::endWhateverHappens, "fault");
         last.setDaemon(true);
         last.start();
@@ -57,13 +55,13 @@ public final class HaltingFaultHandler implements FaultHandler {
     public void onFault(FaultKind kind, String what, @Nullable Throwable cause) {
         int code = exitCode.applyAsInt(kind);
         if (!ending.compareAndSet(null, code)) {
-            return; // the first one counts
+            return; // only the first fatal error is reported
         }
         begun.countDown();
         try {
             String line = FaultReport.line(what, cause) + "; the node ends with exit code " + code;
             say(line);
-            // Only a bug needs the trace: the other kinds are told whole in their line.
+            // Only a bug needs a stack trace. For the other kinds, the line has all the details.
             LOG.error("Fault: {}", line, kind == FaultKind.BROKEN_INVARIANT ? cause : null);
         } finally {
             halt.accept(code);
@@ -75,7 +73,7 @@ public final class HaltingFaultHandler implements FaultHandler {
             standardError.write(("registry-node: " + line + System.lineSeparator()).getBytes(StandardCharsets.UTF_8));
             standardError.flush();
         } catch (IOException e) {
-            // Nobody listens there; the log is left.
+            // Standard error is closed, but the error is still logged.
             LOG.debug("Standard error cannot be written", e);
         }
     }
@@ -85,7 +83,7 @@ public final class HaltingFaultHandler implements FaultHandler {
             begun.await();
             TimeUnit.NANOSECONDS.sleep(lastWords.toNanos());
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // nobody should; then rather now than never
+            Thread.currentThread().interrupt(); // not expected; halts without further delay
         }
         Integer code = ending.get();
         if (code != null) {

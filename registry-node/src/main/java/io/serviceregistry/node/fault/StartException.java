@@ -1,6 +1,6 @@
 package io.serviceregistry.node.fault;
 
-/** A node cannot start. The message is one line for the operator. */
+/** Thrown if a node fails to start. The message is a single line for the operator. */
 public final class StartException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ public final class StartException extends Exception {
         this.exitCode = exitCode;
     }
 
-    /** How the process should end. */
+    /** Returns the code with which the process should exit. */
     public ExitCode exitCode() {
         return exitCode;
     }

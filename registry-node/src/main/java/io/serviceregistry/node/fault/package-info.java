@@ -1,6 +1,4 @@
-/**
- * How a node ends by itself: because it cannot start, or because an invariant is broken. It says why in one line and by its exit code.
- */
+/** Startup failures and fatal errors. In both cases the node reports the cause in one line and exits with a specific code. */
 @NullMarked
 package io.serviceregistry.node.fault;
 

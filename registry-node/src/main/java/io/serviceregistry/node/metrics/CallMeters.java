@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the calls of all doors: how many came to what, and how long they took. Thread-safe. */
+/** Records the number and duration of requests for all protocols, by operation and outcome. Thread-safe. */
 public final class CallMeters implements CallObserver {
     private record Name(String door, String operation) {}
 
@@ -64,7 +64,7 @@ public final class CallMeters implements CallObserver {
             return count;
         }
 
-        /** Made with the first call that is timed: many operations see none, and a histogram is a dozen series. */
+        /** Returns the timer, creating it on first use: many operations are never called, and a histogram adds over a dozen time series. */
         private Timer timer() {
             Timer known = timer;
             if (known == null) {

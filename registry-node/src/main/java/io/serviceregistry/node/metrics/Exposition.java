@@ -2,13 +2,13 @@ package io.serviceregistry.node.metrics;
 
 import java.nio.charset.StandardCharsets;
 
-/** All metrics at one moment, as a scraper is sent them. */
+/** The current values of all metrics, encoded for a scraper. */
 public record Exposition(Format format, byte[] body) {
-    /** How metrics are written. */
+    /** A Prometheus exposition format. */
     public enum Format {
-        /** What every scraper reads. */
+        /** The Prometheus text format, which every scraper supports. */
         TEXT("text/plain; version=0.0.4; charset=utf-8"),
-        /** What Prometheus asks for. */
+        /** The OpenMetrics format, which Prometheus prefers. */
         OPEN_METRICS("application/openmetrics-text; version=1.0.0; charset=utf-8");
 
         private static final String OPEN_METRICS_TYPE = "application/openmetrics-text";
@@ -19,12 +19,12 @@ public record Exposition(Format format, byte[] body) {
             this.contentType = contentType;
         }
 
-        /** The content type, for the answer. */
+        /** Returns the Content-Type header of the response. */
         public String contentType() {
             return contentType;
         }
 
-        /** The one that a request prefers by its {@code Accept}; text in doubt, and rather than none. */
+        /** Returns the format that an {@code Accept} header prefers, or the text format if the header names no supported format. */
         public static Format preferred(String accept) {
             double openMetrics = 0;
             double text = 0;
@@ -54,7 +54,7 @@ public record Exposition(Format format, byte[] body) {
         }
     }
 
-    /** The text of it. */
+    /** Returns the body as a string. */
     public String text() {
         return new String(body, StandardCharsets.UTF_8);
     }

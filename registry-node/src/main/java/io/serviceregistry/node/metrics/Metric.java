@@ -1,6 +1,6 @@
 package io.serviceregistry.node.metrics;
 
-/** The metrics: every name and every description there is. {@code docs/metrics.md} lists them. */
+/** The name, type and help text of every metric of a node. {@code docs/metrics.md} documents them. */
 public enum Metric {
     VERSION("registry.node.version", Kind.GAUGE, "1, with the version of this node"),
     READY("registry.node.ready", Kind.GAUGE, "1 while the node has caught up and knows a leader, 0 otherwise"),
@@ -107,15 +107,15 @@ public enum Metric {
             Kind.TIMER,
             "How long calls took that are answered once, by door and operation");
 
-    /** What a metric is to a reader. */
+    /** The type of a metric. */
     public enum Kind {
-        /** A number now. */
+        /** A value that can go up and down. */
         GAUGE(""),
-        /** A time now, in seconds. */
+        /** A gauge whose unit is seconds. */
         SECONDS("_seconds"),
-        /** A number that only grows, from the start of the process on. */
+        /** A count since the start of the process, which only increases. */
         COUNTER("_total"),
-        /** How often something took place, and how long it took. */
+        /** A histogram of durations. */
         TIMER("_seconds");
 
         private final String suffix;
@@ -135,7 +135,7 @@ public enum Metric {
         this.description = description;
     }
 
-    /** The name that Micrometer knows it by. */
+    /** Returns the Micrometer meter name. */
     String meter() {
         return meter;
     }
@@ -148,7 +148,7 @@ public enum Metric {
         return description;
     }
 
-    /** The name that Prometheus knows it by. A timer has {@code _count}, {@code _sum} and the like behind it. */
+    /** Returns the Prometheus metric name. The series of a timer add suffixes such as {@code _count} and {@code _sum}. */
     public String exposedName() {
         return meter.replace('.', '_') + kind.suffix;
     }

@@ -18,15 +18,13 @@ import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
- * The meters of a node, those of its process included.
+ * The metric registry of a node, including JVM and process metrics. Thread-safe.
  *
- * <p>Made once, bound by whoever makes the node, then read. Gauges and counters cost nothing until they are read, and are read by the
- * thread that scrapes. Tags have few values, which are known when the node starts: never an id or a name out of the catalog.
- *
- * <p>Thread-safe.
+ * <p>Gauges and counters are registered once at startup. They cost nothing until a scrape, which reads them on its own thread. Tags must
+ * have few values, known at startup: never use an id or a name from the catalog.
  */
 public final class NodeMetrics implements AutoCloseable {
-    /** From a read on the same machine to the most that a call may wait. */
+    /** Latency histogram buckets, from a local read up to the longest time that a request may wait. */
     private static final Duration[] BUCKETS = LongStream.of(
                     1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000)
             .mapToObj(Duration::ofMillis)
@@ -35,12 +33,12 @@ public final class NodeMetrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final ProcessMeters process = new ProcessMeters(registry);
 
-    /** Micrometer holds what it counts weakly. */
+    /** Strong references to the counters' suppliers, which Micrometer references only weakly. */
     private final List<LongSupplier> counted = new CopyOnWriteArrayList<>();
 
     private final List<Runnable> beforeScrapes = new CopyOnWriteArrayList<>();
 
-    /** A number now, or a time in seconds; not a number while there is none. {@code tags} are names and values by turns. */
+    /** Registers a gauge. {@code value} returns NaN if there is no value. {@code tags} are alternating names and values. */
     public void gauge(Metric metric, DoubleSupplier value, String... tags) {
         require(metric, metric.kind() == Kind.GAUGE || metric.kind() == Kind.SECONDS);
         Gauge.builder(metric.meter(), value::getAsDouble)
@@ -51,7 +49,7 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
     }
 
-    /** A number that only grows. */
+    /** Registers a counter whose value {@code count} supplies. */
     public void counter(Metric metric, LongSupplier count, String... tags) {
         require(metric, metric.kind() == Kind.COUNTER);
         counted.add(count);
@@ -61,7 +59,7 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
     }
 
-    /** How often something took place, and how long it took. The same one for the same tags. */
+    /** Returns the timer with the given tags, and registers it if it is new. */
     Timer timer(Metric metric, String... tags) {
         require(metric, metric.kind() == Kind.TIMER);
         return Timer.builder(metric.meter())
@@ -71,12 +69,12 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
     }
 
-    /** Done before each scrape by the thread that scrapes, such as to look once at what several gauges show. */
+    /** Adds an action that the scraping thread runs before each scrape, for example to read a value that several gauges share. */
     public void beforeEachScrape(Runnable look) {
         beforeScrapes.add(look);
     }
 
-    /** Everything as it is now, in the format that a request prefers. Takes milliseconds; not for an event loop. */
+    /** Returns all current metrics in the format that the Accept header prefers. Takes milliseconds: do not call it on an event loop. */
     public Exposition scrape(String accept) {
         Format format = Format.preferred(accept);
         beforeScrapes.forEach(Runnable::run);
@@ -89,7 +87,7 @@ public final class NodeMetrics implements AutoCloseable {
         return new Exposition(format, body.toByteArray());
     }
 
-    /** Lets go of the process. */
+    /** Removes the JVM listeners and closes the registry. */
     @Override
     public void close() {
         process.close();

@@ -10,12 +10,12 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
 import java.util.Set;
 
-/** What Micrometer itself knows of the process: memory, garbage collection, threads, CPU, uptime and open files. */
+/** Registers Micrometer's standard JVM and process metrics: memory, garbage collection, threads, CPU, uptime and open files. */
 final class ProcessMeters implements AutoCloseable {
-    /** Their names offend Prometheus' own rules, and {@code process.cpu.usage} says what they are good for. */
+    /** Meters whose names violate the Prometheus naming rules. {@code process.cpu.usage} covers their purpose. */
     private static final Set<String> LEFT_OUT = Set.of("process.cpu.time", "system.cpu.count");
 
-    /** It listens to the collectors of the JVM until it is closed. */
+    /** Listens to the JVM's garbage collectors until closed. */
     private final JvmGcMetrics collections = new JvmGcMetrics();
 
     ProcessMeters(MeterRegistry registry) {

@@ -1,8 +1,8 @@
 /**
- * The metrics of a node, as Prometheus reads them.
+ * The Prometheus metrics of a node.
  *
- * <p>Only this package knows Micrometer. What is measured is counted where it happens, in plain numbers; {@code boot} says which number is
- * which {@link io.serviceregistry.node.metrics.Metric}, and nobody computes anything before somebody asks.
+ * <p>Only this package depends on Micrometer. Components count events in plain counters, and {@code boot} binds each one to a
+ * {@link io.serviceregistry.node.metrics.Metric}. Values are computed only during a scrape.
  */
 @NullMarked
 package io.serviceregistry.node.metrics;

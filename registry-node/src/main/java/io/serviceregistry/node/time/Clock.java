@@ -1,10 +1,10 @@
 package io.serviceregistry.node.time;
 
-/** Where time comes from. Thread-safe; elapsed time is monotonic, wall time is only for people. */
+/** A source of time. Use the monotonic time to measure durations, and the wall-clock time only for display. Thread-safe. */
 public interface Clock {
-    /** A monotonic number of nanoseconds, comparable only within this process. */
+    /** Returns the monotonic time in nanoseconds. Values are comparable only within this process. */
     long monotonicNanos();
 
-    /** Milliseconds since 1970, for logs and displays. May jump. */
+    /** Returns the wall-clock time in milliseconds since the Unix epoch. It may jump forward or backward. */
     long wallMillis();
 }

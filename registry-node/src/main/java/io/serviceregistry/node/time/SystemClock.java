@@ -1,6 +1,6 @@
 package io.serviceregistry.node.time;
 
-/** The machine's clocks. */
+/** A clock that reads the operating system's monotonic and wall-clock time. */
 public final class SystemClock implements Clock {
     @Override
     public long monotonicNanos() {

@@ -1,6 +1,4 @@
-/**
- * The only readers of the system's clocks.
- */
+/** The clock interface. No other package of the node reads the system time directly. */
 @NullMarked
 package io.serviceregistry.node.time;
 

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a real node with authorization enforced, a registrant cannot answer for another team's VIP, tag name or node name. */
+/** Tests that, with access control enforced, a registrant cannot take over another team's Eureka VIP, DNS tag name or node name. */
 class AliasesClusterTest {
     private final int dnsPort = FreePorts.find(1).get(0);
 

@@ -53,12 +53,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster is lost, and another goes on from a backup of it. */
+/** Tests taking a backup of a cluster and restoring it into a new cluster. */
 class BackupClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SERVICE = "payments";
 
-    /** Of instances of 7 KiB: several times what gRPC and its connection buffer for a call. */
+    /** Number of 7 KiB instances that make a backup several times larger than the gRPC and socket buffers of a call. */
     private static final int MORE_THAN_A_CALL_HOLDS = 600;
 
     /** Concurrent registrations share log entries and fsyncs, which fills the registry faster. */
@@ -83,7 +83,7 @@ class BackupClusterTest {
         }
     }
 
-    /** Takes half a minute; only in the gate, as the long form of the client's cluster tests. */
+    /** Takes half a minute, so it runs only with the long-form tests. */
     @LongForm
     @Test
     void aClusterOfAnySizeGoesOnFromABackupThatAnyNodeGaveUnderLoad() throws Exception {
@@ -123,14 +123,14 @@ class BackupClusterTest {
             assertThat(registered.getHeader().getRevision())
                     .isEqualTo(backup.image().revision() + Restoration.BUMP + 1);
             assertThat(next.faults()).isEmpty();
-            next.stop(node); // and what it has on its disk is enough to start again
+            next.stop(node); // the restored node must be able to restart from its own disk
             next.start(node);
             awaitReady(next);
             next.close();
         }
     }
 
-    /** From each node, while others register and renew; each is the state that the whole cluster had at its log index. */
+    /** Takes a backup from each node under write load, and checks that each has the cluster's state digest at its log index. */
     private Map<String, Path> backupsUnderLoad(NodesInOneJvm cluster) throws Exception {
         AtomicBoolean loading = new AtomicBoolean(true);
         Thread load = new Thread(() -> {
@@ -230,7 +230,7 @@ class BackupClusterTest {
         assertThat(cluster.faults()).isEmpty();
     }
 
-    /** A call that asks for no response: the node may write what the connection takes, and then waits. */
+    /** Starts a backup call that requests no messages, so the node blocks once the connection's buffers are full. */
     private static ClientCall<BackupRequest, BackupResponse> backupThatNobodyReads(NodesInOneJvm cluster) {
         ClientCall<BackupRequest, BackupResponse> call =
                 cluster.channel("n1").newCall(AdminServiceGrpc.getBackupMethod(), CallOptions.DEFAULT);
@@ -334,7 +334,7 @@ class BackupClusterTest {
         return watch.next();
     }
 
-    /** The one to be closed, should the test fail. */
+    /** Registers the cluster to be closed after the test, even if the test fails. */
     private NodesInOneJvm keep(NodesInOneJvm cluster) {
         running = cluster;
         return cluster;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** Stopping comes to an end, whatever its steps do. */
+/** Tests that the shutdown sequence terminates even if a step fails or hangs. */
 class BoundedStepsTest {
     private static final Duration LONG = Duration.ofMinutes(5);
 

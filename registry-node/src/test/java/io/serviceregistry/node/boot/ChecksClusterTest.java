@@ -43,15 +43,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes run checks, and ask one another by TLS. Beside each test a healthy fleet is checked, of which no instance may ever change. */
+/**
+ * Tests health checks on three nodes that confirm each other's results over TLS. A set of healthy instances is checked throughout, and none
+ * of them may change.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ChecksClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int FLEET = 12;
 
-    /** The nodes whose probes reach nothing. */
+    /** Ids of the nodes whose probes cannot reach any target. */
     private static final Set<String> CUT_OFF = ConcurrentHashMap.newKeySet();
-    /** By port, the node that has probed it last. */
+    /** Id of the node that last probed each target port. */
     private static final Map<Integer, String> PROBED_BY = new ConcurrentHashMap<>();
 
     @TempDir
@@ -208,7 +211,7 @@ class ChecksClusterTest {
         return Samples.parse(http.send("GET", node, "/metrics", "").body());
     }
 
-    /** Through elections, and until the feature level has risen. */
+    /** Retries an assertion until it passes, to tolerate elections and the initial raise of the feature level. */
     private static void eventually(ThrowingRunnable assertion) {
         await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
@@ -216,7 +219,7 @@ class ChecksClusterTest {
                 .untilAsserted(assertion);
     }
 
-    /** As one process, so that one signal freezes it. */
+    /** Starts nginx as a single process, so that one SIGSTOP pauses it. */
     private static Process startNginx(int port) throws IOException {
         Path config = Files.writeString(directory.resolve("nginx.conf"), """
                 daemon off; master_process off; pid nginx.pid; error_log stderr; events {}

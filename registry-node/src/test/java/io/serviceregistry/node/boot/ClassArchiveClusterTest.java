@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes start without an archive too, and say nothing: only this notices a {@link Rehearsal} that fails. */
+/** Detects a failing {@link Rehearsal}. No other test would, because nodes also start silently without a class archive. */
 class ClassArchiveClusterTest {
     @Test
     void aNodeTakesItsClassesFromTheArchive(@TempDir Path directory) throws Exception {

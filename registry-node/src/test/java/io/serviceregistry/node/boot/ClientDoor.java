@@ -15,22 +15,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/** One of the ways in: what every kind of caller can say of an instance whose id is its address. */
+/** A test client for one protocol, with the operations that all protocols support. An instance's id is its address. */
 interface ClientDoor {
 
     void register(String node, String service, String address) throws Exception;
 
-    /** The addresses that are discovered; none for a service that is not known. */
+    /** Returns the addresses of a service's instances, or an empty list if the service is unknown. */
     List<String> addresses(String node, String service) throws Exception;
 
     void deregister(String node, String service, String address) throws Exception;
 
-    /** All of them. */
+    /** Returns one client each for gRPC, REST and the simple HTTP API. */
     static List<ClientDoor> of(NodesInOneJvm nodes) {
         return List.of(new Grpc(nodes), new Rest(new NodesHttp(nodes)), new Small(new NodesHttp(nodes)));
     }
 
-    /** By the generated stubs. */
+    /** A client that uses the generated gRPC stubs. */
     record Grpc(NodesInOneJvm nodes) implements ClientDoor {
         @Override
         public void register(String node, String service, String address) {
@@ -74,7 +74,7 @@ interface ClientDoor {
         }
     }
 
-    /** By the transcoded API. */
+    /** A client of the REST API. */
     record Rest(NodesHttp http) implements ClientDoor {
         @Override
         public void register(String node, String service, String address) throws Exception {
@@ -103,7 +103,7 @@ interface ClientDoor {
         }
     }
 
-    /** As clients of small registries do. */
+    /** A client of the simple HTTP API. */
     record Small(NodesHttp http) implements ClientDoor {
         @Override
         public void register(String node, String service, String address) throws Exception {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 
-/** Two Consul or Eureka calls that read and rewrite one instance at the same time, on different nodes, do not undo each other. */
+/** Tests that two concurrent Consul or Eureka read-modify-write requests for one instance, on different nodes, lose no update. */
 class ConcurrentWritesClusterTest {
     private static final int ROUNDS = 10;
 
@@ -80,7 +80,7 @@ class ConcurrentWritesClusterTest {
                 {"Node": "racing", "Check": {"ServiceID": "%1$s", "CheckID": "%1$s-%2$s", "Output": "%1$s-%2$s", "Status": "passing"}}""".formatted(service, name));
     }
 
-    /** Sends the first call to n2 and the second to n3, and returns their statuses. */
+    /** Sends the first request to n2 and the second to n3 concurrently, and returns their HTTP status codes. */
     private List<Integer> concurrently(Call... calls) throws Exception {
         CyclicBarrier start = new CyclicBarrier(calls.length);
         List<Future<Integer>> statuses = callers.invokeAll(IntStream.range(0, calls.length)

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Connections of TLS end, also with a call that never does. No other timer of the node ends them here. */
-@SuppressWarnings("NullAway.Init") // set before all tests
+/** Tests that TLS connections are closed at their maximum age even with an open call. All other timeouts are too long to fire. */
+@SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
 class ConnectionAgeClusterTest {
-    /** The least that a node takes. */
+    /** The smallest {@code tls.connection-age} that a node accepts. */
     private static final Duration AGE = Duration.ofSeconds(5);
 
-    /** The library counts in whole milliseconds. */
+    /** The grace period after the maximum connection age, truncated to milliseconds as in gRPC. */
     private static final Duration GRACE = Duration.ofMillis(AGE.toMillis() / 6);
 
     private static LimitedNode node;
@@ -71,7 +71,7 @@ class ConnectionAgeClusterTest {
     void aCallDoesNotKeepItsConnectionWhenTheCertificateHasEnded() throws Exception {
         List<Wire> ending = new ArrayList<>();
         for (Port port : List.of(Port.GRPC, Port.HTTP)) {
-            // On a slow machine the certificate may end before the call has begun.
+            // Retries, because on a slow machine the certificate may expire before the call starts.
             await().pollDelay(Duration.ZERO)
                     .atMost(LimitedNode.LONG)
                     .ignoreExceptions()

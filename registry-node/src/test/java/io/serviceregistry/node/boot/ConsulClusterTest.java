@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The door for Consul's clients on real nodes, beside the REST API. The third node has it switched off. */
+/** Tests the Consul API next to the REST API on a real cluster. The Consul API is disabled on the third node. */
 class ConsulClusterTest {
     @Test
     void aServiceLivesAcrossNodesAndNoPathOfRestIsTaken(@TempDir Path directory) throws Exception {
@@ -41,7 +41,7 @@ class ConsulClusterTest {
                         .allMatch(i -> parts[i].equals(ofRoot[i]) || parts[i].startsWith(":"));
     }
 
-    /** Asks again through an election, but takes no 404. */
+    /** Sends a request, retries on server errors such as during an election, and asserts status 200. Returns the body. */
     private static String served(NodesHttp http, String line) {
         String[] parts = line.split(" ", 4);
         HttpResponse<String> answer = await().pollDelay(Duration.ZERO)

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node as a fleet finds it after it has left Consul: behind a load balancer, and with a bridge. The test plays both. */
+/** Tests a node during a migration from Consul: behind a load balancer and bridged to a Consul server. The test fakes both. */
 class ConsulMigrationClusterTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 

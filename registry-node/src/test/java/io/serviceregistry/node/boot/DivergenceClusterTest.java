@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code SameDigestAtSameIndex} on three real nodes: one whose memory is damaged stops serving by itself, the others go on, and
- * a restart brings it back.
+ * Tests the invariant {@code SameDigestAtSameIndex} on three nodes: a node with corrupted memory quarantines itself, the others keep
+ * serving, and a restart repairs it.
  */
 class DivergenceClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -78,7 +78,7 @@ class DivergenceClusterTest {
 
         nodes.damage(damaged, WRONG_BY);
         await().atMost(PATIENCE).untilAsserted(() -> {
-            register(leader); // every write is acknowledged, before and after
+            register(leader); // writes must succeed before and after the divergence is detected
             assertThat(nodes.status(damaged).hasDivergence()).isTrue();
         });
 
@@ -130,7 +130,7 @@ class DivergenceClusterTest {
                         .isEqualTo(ServingStatus.NOT_SERVING));
     }
 
-    /** Writes are acknowledged, and every right node shows just what was acknowledged. */
+    /** Asserts that the healthy nodes acknowledge writes and return exactly the acknowledged values. */
     private void assertOthersGoOn(String damaged) {
         List<String> right = nodes.others(damaged);
         for (int i = 0; i < 20; i++) {
@@ -166,7 +166,7 @@ class DivergenceClusterTest {
         });
     }
 
-    /** Reads whatever the node has, all the time; how often it answered after it had refused once. */
+    /** Reads locally from the node in a loop, and returns the number of reads that it served after it first rejected one as diverged. */
     private int answersAfterTheFirstRefusal(String damaged) {
         AtomicInteger refused = new AtomicInteger();
         int answeredAfter = 0;
@@ -193,7 +193,7 @@ class DivergenceClusterTest {
         return leaseId;
     }
 
-    /** While leadership moves, a write may come to nothing that anybody can tell. */
+    /** Registers an instance and ignores failure, because the outcome of a write is unknown during a leader change. */
     private void registerIfPossible(String node) {
         try {
             register(node);

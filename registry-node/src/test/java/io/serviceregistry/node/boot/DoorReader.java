@@ -28,7 +28,7 @@ import javax.xml.xpath.XPathFactory;
 import javax.xml.xpath.XPathNodes;
 import org.xml.sax.InputSource;
 
-/** What the clients of each door learn of the instances that they would call, as {@link DoorWriter#facts} has it. */
+/** Looks up the healthy instances of a service through each protocol, in the format of {@link DoorWriter#facts}. */
 enum DoorReader {
     GRPC,
     REST,
@@ -40,7 +40,7 @@ enum DoorReader {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Of each instance the facts that the protocol has a place for. */
+    /** Returns, for each healthy instance, the attributes that the protocol can represent. */
     List<Map<String, String>> find(DoorsOfNode at, String service) throws Exception {
         return switch (this) {
             case GRPC -> grpc(at, service);
@@ -86,7 +86,7 @@ enum DoorReader {
                         "version", found.at("/metadata/version").asText()));
     }
 
-    /** From the whole list, as its clients do. Its usual weight is 1, as Consul's. */
+    /** Reads the full registry, as Eureka clients do. Scales the weight by 100, because the default in Eureka is 1. */
     private static List<Map<String, String>> eureka(DoorsOfNode at, String service) throws Exception {
         HttpResponse<String> answer = at.http().send("GET", at.node(), "/eureka/apps", "");
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
@@ -105,7 +105,7 @@ enum DoorReader {
         return instances;
     }
 
-    /** Consul's usual weight is 1, the registry's 100. */
+    /** Converts a Consul health entry. Scales the weight, because the default is 1 in Consul and 100 in the registry. */
     private static Map<String, String> consul(JsonNode found) {
         return Map.of(
                 "address", found.at("/Service/Address").asText() + ':' + found.at("/Service/Port"),
@@ -139,8 +139,8 @@ enum DoorReader {
         return instances;
     }
 
-    /** By the JDK's resolver, which shares no code with the door. */
-    @SuppressWarnings("BanJNDI") // asks the test's own node, and for text alone
+    /** Queries the node with the JDK's DNS resolver, which shares no code with the node's DNS server. */
+    @SuppressWarnings("BanJNDI") // queries only the test's own node, and only for text
     static List<String> records(DoorsOfNode at, String name, String type) throws NamingException {
         Properties settings = new Properties();
         settings.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");

@@ -8,7 +8,7 @@ import java.net.http.HttpResponse;
 import java.util.HashMap;
 import java.util.Map;
 
-/** One and the same instance, as the clients of each door register it, take it out of service and deregister it. */
+/** Registers the same instance through each protocol, takes it out of service, and deregisters it. */
 enum DoorWriter {
     GRPC,
     REST,
@@ -33,7 +33,7 @@ enum DoorWriter {
             {"Name": "%s", "Address": "10.0.0.7", "Port": 8080, "Tags": ["blue"],
             "Weights": {"Passing": 3, "Warning": 1}, "Meta": {"zone": "eu-1a", "version": "2"}}""";
 
-    /** What it says of the instance, in the registry's own terms. */
+    /** Returns the attributes that this protocol registers for the instance, in the registry's own model. */
     Map<String, String> facts() {
         Map<String, String> facts =
                 new HashMap<>(Map.of("address", "10.0.0.7:8080", "tag", "blue", "weight", "300", "version", "2"));
@@ -55,7 +55,7 @@ enum DoorWriter {
         String method = in ? "DELETE" : "PUT";
         switch (this) {
             case GRPC, REST -> registerNatively(at, service, status);
-            // It has no word for that: an operator does it.
+            // The simple HTTP API cannot set a status, so this uses a status override.
             case SMALL ->
                 write(at, method, DoorsOfNode.rest(service) + "/override", in ? "" : "{\"status\": \"DOWN\"}");
             case EUREKA -> write(at, method, "/eureka/apps/" + service + "/i1/status?value=" + status, "");

@@ -2,7 +2,7 @@ package io.serviceregistry.node.boot;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** Where the doors of one node are. */
+/** The gRPC, HTTP and DNS endpoints of one node of a test cluster. */
 record DoorsOfNode(NodesInOneJvm nodes, NodesHttp http, String node, int dnsPort) {
     static String rest(String service) {
         return "/v1/namespaces/default/services/" + service;

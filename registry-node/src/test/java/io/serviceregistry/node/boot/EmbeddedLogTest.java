@@ -7,7 +7,7 @@ import ch.qos.logback.classic.LoggerContext;
 import org.junit.jupiter.api.Test;
 
 class EmbeddedLogTest {
-    private final LoggerContext log = new LoggerContext(); // as nobody has configured it: everything from DEBUG up
+    private final LoggerContext log = new LoggerContext(); // unconfigured, so it logs everything from DEBUG up
 
     @Test
     void librariesOfTheNodeAreQuietInALogThatNobodyHasConfigured() {

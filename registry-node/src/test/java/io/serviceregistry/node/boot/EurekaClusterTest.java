@@ -15,7 +15,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes with the Eureka door on ports of their own, beside a Eureka server. */
+/** Tests three nodes that serve the Eureka API on dedicated ports and synchronize with a fake Eureka server. */
 class EurekaClusterTest {
     private static final String LASTING = "'leaseInfo': {'durationInSecs': 3600}";
 
@@ -67,7 +67,7 @@ class EurekaClusterTest {
         }
     }
 
-    /** All but the first wait for a batch. */
+    /** Sends eight heartbeats at once, so that all but the first wait for a batch. Returns their status codes. */
     private static List<Integer> concurrentHeartbeats(EurekaClient client, String path) {
         List<CompletableFuture<Integer>> statuses = Stream.generate(() -> CompletableFuture.supplyAsync(
                         () -> client.status("PUT", path), task -> new Thread(task).start()))

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Whichever door of whichever node somebody registers at, every other door of every other node knows it when he is answered. */
+/** Tests that an acknowledged write through any protocol of any node is immediately visible through every protocol of every node. */
 class EveryDoorClusterTest {
     private static final String SERVICE = "matrix";
 
@@ -45,7 +45,8 @@ class EveryDoorClusterTest {
                 assertTheSameCommitIsWatched(before, address);
             }
         }
-        Collections.rotate(expected, nodes.ids().size()); // so that each door takes out what another was told of
+        // so that each protocol deregisters instances that another one registered
+        Collections.rotate(expected, nodes.ids().size());
         for (ClientDoor writer : doors) {
             for (String node : nodes.ids()) {
                 String address = expected.remove(0);
@@ -68,7 +69,7 @@ class EveryDoorClusterTest {
                     .fieldNames()
                     .forEachRemaining(method -> described.add(method.toUpperCase(Locale.ROOT) + ' ' + shape));
         });
-        // But for pages, which people look at.
+        // The routes of the web UI are not in the OpenAPI document.
         List<String> routes = node.nodes().routes("n1").stream()
                 .filter(route -> !route.matches("(GET |HEAD )?/(ui(/.*)?)?"))
                 .toList();
@@ -88,7 +89,7 @@ class EveryDoorClusterTest {
         }
     }
 
-    /** One registration is one revision, and watches of any node and door tell the instance at that revision. */
+    /** Asserts that the registration created exactly one revision, and that HTTP and gRPC watches on every node report that revision. */
     private void assertTheSameCommitIsWatched(long before, String address) throws Exception {
         for (String node : nodes.ids()) {
             JsonNode polled = http.ok(

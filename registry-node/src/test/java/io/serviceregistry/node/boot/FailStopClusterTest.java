@@ -14,9 +14,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that must not go on ends, says why in one line, and by its exit code of what kind it is: the real process. */
+/** Tests that a node process exits after a fatal error, with a one-line message and the exit code for that kind of error. */
 class FailStopClusterTest {
-    /** Short bounds, so that a stop that hangs does not make the test wait. */
+    /** Short shutdown timeouts, so that a hanging shutdown does not slow down the test. */
     private static final String STOP_SOON = "stop: {drain: 0ms, leadership: 0ms, close: 1s}\n";
 
     @TempDir
@@ -50,7 +50,7 @@ class FailStopClusterTest {
     @Test
     void aThreadThatDiesWhileTheLogIsStuck() throws Exception {
         Process process = nodes().command(PlantedFault.class, Fault.THE_LOG_IS_STUCK.name(), config().toString())
-                .start(); // nobody reads its output
+                .start(); // standard output is a pipe that is never read
         assertFault(nodes().end(process), ExitCode.FAULT, "has died", "IllegalStateException: boom");
     }
 

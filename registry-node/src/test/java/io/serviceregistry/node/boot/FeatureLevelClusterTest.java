@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of real nodes that is upgraded one by one: "old" nodes understand what this version does, and "new" ones a level
- * more, so that a process of this version is an old one, whatever its level is.
+ * Tests a rolling upgrade. "Old" nodes support this version's newest feature level and "new" nodes one level more, so a process of this
+ * version always counts as old.
  */
 @LongForm
 class FeatureLevelClusterTest {
@@ -29,7 +29,7 @@ class FeatureLevelClusterTest {
     private static final int NEW = OLD + 1;
     private static final String REFUSAL = "feature level " + NEW + ", and this version understands levels up to " + OLD;
 
-    /** Longer than the leader takes to ask all voters again. */
+    /** Longer than the interval at which the leader polls all voters for their supported feature levels. */
     private static final Duration WHILE = Duration.ofSeconds(4);
 
     @TempDir

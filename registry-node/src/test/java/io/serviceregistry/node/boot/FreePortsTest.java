@@ -23,7 +23,7 @@ class FreePortsTest {
         }
     }
 
-    /** The first of a block is listened at: whoever looks for ports takes another block, and is given none of these. */
+    /** The first port of each block must stay bound, so that other processes allocate from other blocks. */
     @Test
     void noTwoProcessesAreGivenTheSame() {
         List<Integer> ports = FreePorts.find(100);

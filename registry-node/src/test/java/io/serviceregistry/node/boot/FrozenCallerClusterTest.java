@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A caller who goes on sending and reads nothing. No timer of the node ends him here. */
-@SuppressWarnings("NullAway.Init") // set before all tests
+/** Tests backpressure on a client that keeps sending but never reads. All timeouts of the node are too long to fire. */
+@SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
 class FrozenCallerClusterTest {
-    /** Of 16 KiB each: several times what the buffers of two sockets take. */
+    /** Number of 16 KiB writes, which together are several times larger than the buffers of both sockets. */
     private static final int ROUNDS = 4_000;
 
     private static final int UNKNOWN_FRAME = 0x7F;
@@ -46,13 +46,13 @@ class FrozenCallerClusterTest {
     @EnumSource(names = {"GRPC", "HTTP"})
     void whoAsksForNewKeysAndTakesNoneIsNotReadAnyMore(Port port) throws Exception {
         try (SSLSocket socket = node.dialWithCertificate(port, Instant.now().plus(Duration.ofDays(1)))) {
-            socket.setSoLinger(true, 0); // or closing waits for the write that hangs
+            socket.setSoLinger(true, 0); // otherwise close waits for the blocked write
             Wire wire = new Wire(socket).greet();
             askForMoreThanSocketsHold(port, wire);
             AtomicInteger sent = new AtomicInteger();
             FutureTask<Void> sending = new FutureTask<>(() -> {
                 while (sent.incrementAndGet() < ROUNDS) {
-                    socket.startHandshake(); // by TLS 1.3 a KeyUpdate that asks for one in return
+                    socket.startHandshake(); // in TLS 1.3, sends a KeyUpdate that requests one in return
                     if (port == Port.HTTP) {
                         wire.text("\0\0\10\6\0\0\0\0\0any ping".repeat(960));
                     } else {
@@ -73,7 +73,7 @@ class FrozenCallerClusterTest {
         node.assertServesOthers();
     }
 
-    /** At {@code http} the pings do that. */
+    /** Requests more response data than the socket buffers hold. On the HTTP port, the test's pings have that effect instead. */
     private static void askForMoreThanSocketsHold(Port port, Wire wire) throws IOException {
         if (port == Port.GRPC) {
             wire.window(1 << 30).send(Wire.WINDOW_UPDATE, 0, 1 << 30);

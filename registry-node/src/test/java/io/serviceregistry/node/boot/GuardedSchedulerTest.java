@@ -9,7 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a scheduled task throws is a fault, wherever the library hides it. */
+/** Tests that an exception from a scheduled task is reported as a fatal error, although the JDK only stores it in a future. */
 class GuardedSchedulerTest {
     private final List<String> faults = new ArrayList<>();
     private final GuardedScheduler scheduler = new GuardedScheduler(

@@ -13,18 +13,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A log to which, each time its node begins to lead, what a leader of the term before could have decided and held back is
- * proposed as well: entries of that term whose times run ahead, and expiries of all the leases it saw.
+ * A replicator that injects delayed proposals from the previous term whenever its node becomes leader. The entries advance registry time
+ * and expire every lease in the node's current view.
  *
- * <p>On a node as it is, such a proposal takes a thread that is stopped between reading the term and appending, for as long
- * as it takes to lose the leadership and to win it again: a window of a few instructions, which no run of minutes meets. It
- * is open nevertheless, and the check of the proposer's term in apply is what makes it harmless. So the schedule is made
- * here, out of the view that the node begins with, and both the sound build and the one without the check get it.
+ * <p>On a real node, this happens only if a thread pauses between reading the term and appending, while the node loses and regains
+ * leadership. That window is a few instructions wide, so no test run would hit it, but only the check of the proposer's term in apply makes
+ * it harmless. This class forces the race, for builds both with and without that check.
  *
- * <p>Called by the thread that proposes.
+ * <p>Called only by the proposer thread.
  */
 public final class HeldBackDecisions implements Replicator {
-    /** Each moves time by a second at most: together beyond the longest lease of a fault run and the grace. */
+    /** Number of stale entries. Each advances time by up to a second; together they exceed the longest test lease plus the grace period. */
     private static final int ENTRIES = 12;
 
     private static final long STEP_MILLIS = 1_000;
@@ -33,7 +32,7 @@ public final class HeldBackDecisions implements Replicator {
     private final Views views;
     private long term;
 
-    /** Proposes to a log what the views let it foresee. */
+    /** Wraps {@code log}, and reads the leases to expire from {@code views}. */
     public HeldBackDecisions(Replicator log, Views views) {
         this.log = log;
         this.views = views;

@@ -32,7 +32,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node as it runs in Kubernetes: its CA comes from cert-manager, and its JWT keys come from the API server. */
+/** Tests a node configured as in Kubernetes: its CA comes from cert-manager, and its JWT keys come from the API server. */
 class JwtAndCaClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

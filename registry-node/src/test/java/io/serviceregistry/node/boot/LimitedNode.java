@@ -35,7 +35,7 @@ import java.util.List;
 import javax.net.ssl.SSLSocket;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 
-/** A node in this JVM with limits that a test can reach, which takes TLS and plaintext; and the connections of the test to it. */
+/** An in-process node with port limits low enough for a test to reach, and the test's connections to it. Accepts TLS and plaintext. */
 final class LimitedNode implements AutoCloseable {
     static final Duration LONG = Duration.ofSeconds(30);
 
@@ -61,7 +61,7 @@ final class LimitedNode implements AutoCloseable {
         this(directory, limits, "");
     }
 
-    /** With more keys of the section {@code tls}. */
+    /** Starts the node with additional YAML keys in the {@code tls} section. */
     LimitedNode(Path directory, PortLimits limits, String tlsKeys) throws Exception {
         this.member = new Visitor(authority.node("test", "n2"), authority);
         this.rooms = Rooms.of(limits, limits, new SystemClock());
@@ -76,7 +76,7 @@ final class LimitedNode implements AutoCloseable {
         assertServesOthers();
     }
 
-    /** One that waits for a body. */
+    /** Returns a request path of the given port whose handler waits for a request body. */
     static String path(Port port) {
         return "/"
                 + switch (port) {
@@ -92,7 +92,7 @@ final class LimitedNode implements AutoCloseable {
         return kept(new Wire(nodes.port("n1", port)));
     }
 
-    /** From another address of loopback, as Linux has them. */
+    /** Connects from the source address 127.0.0.{@code host}, which works on Linux. */
     Wire dialFrom(int host, Port port) throws IOException {
         return kept(new Wire(new Socket(
                 InetAddress.getLoopbackAddress(),
@@ -105,28 +105,28 @@ final class LimitedNode implements AutoCloseable {
         return kept(new Wire(member.dial(nodes.port("n1", port), "TLSv1.3")));
     }
 
-    /** By TLS 1.3, with the certificate of a client that ends then. The caller closes it. */
+    /** Connects with TLS 1.3 and a client certificate that expires at {@code end}. The caller must close the socket. */
     SSLSocket dialWithCertificate(Port port, Instant end) throws Exception {
         return new Visitor(
                         authority.issue(Authority.request("spiffe://test/shop").notAfter(end)), authority)
                 .dial(nodes.port("n1", port), "TLSv1.3");
     }
 
-    /** The whole answer, by a new connection of HTTP/1. */
+    /** Sends a GET request on a new HTTP/1.1 connection, and returns the raw response. */
     String get(String path) throws IOException {
         return dial(Port.HTTP)
                 .text("GET " + path + " HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: close\r\n\r\n")
                 .answer();
     }
 
-    /** The same of a registration, with what follows its first headers. */
+    /** Sends {@code POST /register} and returns the raw response. {@code rest} contains further headers and the body. */
     String post(String rest) throws IOException {
         return dial(Port.HTTP)
                 .text("POST /register HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: close\r\n" + rest)
                 .answer();
     }
 
-    /** A call of gRPC, by a new connection. */
+    /** Makes a unary gRPC call on a new connection. */
     void call(Port port, byte[] message, String compression) {
         call(nodes.port("n1", port), path(port), message, compression);
     }
@@ -157,7 +157,7 @@ final class LimitedNode implements AutoCloseable {
         return room.refusals().count(limit);
     }
 
-    /** The test's connections end; good callers are served at all ports, and all seats and all room come free. */
+    /** Closes the test's connections, then asserts that all ports serve clients and that all slots and request memory are released. */
     void assertServesOthers() throws IOException {
         await().pollDelay(Duration.ZERO).atMost(LONG).ignoreExceptions().untilAsserted(() -> {
             hangUp();

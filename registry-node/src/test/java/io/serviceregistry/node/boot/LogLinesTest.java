@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever a caller sends, an event is one line in which all can be seen. By the shipped configurations. */
+/** Tests that both log formats write each event as one line of printable characters, for any client input. */
 class LogLinesTest {
-    /** Ends of lines, escapes of a terminal, turns of direction, and an invisible tag. */
+    /** Line breaks, terminal escapes, bidirectional text controls, and an invisible tag character. */
     private static final int[] UNSEEN = {'\r', '\n', 0, 0x1B, 0x7F, 0x85, 0x9B, 0x2028, 0x2029, 0x202E, 0x2066, 0xE0041
     };
 

@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A real node with a door for HTTP, and a scraper. Takes no part in an election when it is one of three. */
+/** An in-process node with an HTTP port, and a client that scrapes its metrics. */
 final class MeasuredNode implements AutoCloseable {
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Integer> ports = FreePorts.find(12);
@@ -48,16 +48,17 @@ final class MeasuredNode implements AutoCloseable {
                 .build();
     }
 
-    /** A cluster of one that serves. */
+    /** Starts a single-node cluster and waits until it is ready. */
     static MeasuredNode alone(Path directory) throws StartException {
         MeasuredNode measured = new MeasuredNode(directory, 1);
         await().atMost(Duration.ofSeconds(30)).until(measured.node::isReady);
         return measured;
     }
 
-    /** One of three, the others of which are not there. */
+    /** Starts one node of a three-node cluster whose other members are down. */
     static MeasuredNode withoutQuorum(Path directory) throws Exception {
-        // It has met them before: else it would wait for them, and take no part.
+        // Records the cluster as bootstrapped. Otherwise the node would wait for the other members and never start
+        // Raft.
         Path data = Files.createDirectories(directory.resolve("n1"));
         DataDirectory.open(data, "measured", "n1").close();
         MembershipFile record = MembershipFile.open(data, false, new Repairs(data));

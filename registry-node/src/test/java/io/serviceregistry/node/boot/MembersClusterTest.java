@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who belongs to a cluster of real nodes, and who does not any more. */
+/** Tests adding, removing and replacing members of a real cluster. */
 class MembersClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -59,7 +59,7 @@ class MembersClusterTest {
         soon(() -> assertThat(http.send("GET", wiped, "/readyz", "").body())
                 .contains("was founded with another data directory of " + wiped + ": it waits to be added")
                 .contains("run registryctl members replace " + wiped));
-        register(other); // two are a majority
+        register(other); // the two remaining nodes are a majority
 
         soon(() -> assertRefused(
                 wiped + " is a member already", () -> nodes.admin(leader()).addMember(asElsewhere(wiped))));
@@ -115,7 +115,7 @@ class MembersClusterTest {
                 .replaceMember(ReplaceMemberRequest.newBuilder().setNodeId(id).build());
     }
 
-    /** A leader hands over first, and then the next one is to be asked. */
+    /** Removes a member. Retries at the new leader, because a leader that is to be removed first transfers leadership. */
     private void remove(String id) {
         soon(() -> {
             String asked = leader();

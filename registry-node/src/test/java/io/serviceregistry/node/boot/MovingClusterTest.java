@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node is who it is by its id and its directory: all its addresses may change, of one node or of all of them at once. */
+/** Tests that any or all nodes can change all their addresses, because a node is identified by its id and its data directory. */
 class MovingClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -61,8 +61,8 @@ class MovingClusterTest {
             assertThat(door().addresses(id, "moving")).hasSize(registered);
         }
 
-        // As it was before the first move: what a member has heard outlasts what it is configured with and what the log
-        // says.
+        // A plain restart must still work: addresses learned from peers take precedence over the original ones in the
+        // Raft log.
         nodes.stop("n3");
         nodes.start("n3");
         awaitReady();

@@ -25,39 +25,39 @@ record NodeCommand(Path directory) {
             .withFlags(List.of("-XX:TieredStopAtLevel=1", "-Xmx256m"))
             .withClassArchive();
 
-    /** How a process ended. */
+    /** The exit code and standard error lines of a process. */
     record Ended(int exitCode, List<String> errorLines) {}
 
-    /** A configuration with free ports, of node n1 of the cluster "test". */
+    /** Writes a configuration file with free ports for node n1 of the cluster "test", and returns its path. */
     Path config(String data, String more) throws IOException {
         return config(data, FreePorts.find(3), more);
     }
 
-    /** A configuration with these ports for clients, nodes and Raft. */
+    /** Writes a configuration file with the given gRPC, peer and Raft ports, and returns its path. */
     Path config(String data, List<Integer> ports, String more) throws IOException {
         Member member = Member.of("n1", "127.0.0.1", ports);
         String yaml = member.yaml("test", List.of(member), directory.resolve(data)) + more;
         return Files.writeString(directory.resolve("node.yaml"), yaml);
     }
 
-    /** Runs a node, or whatever these arguments make of it, to its end. */
+    /** Runs the node's main class with the given arguments, and waits for it to exit. */
     Ended run(String... arguments) throws IOException, InterruptedException {
         return end(start(Main.class, arguments));
     }
 
-    /** Starts a program that is in the tests or in the node; its standard output goes to a file. */
+    /** Starts a main class of the node or of the tests, with standard output redirected to {@link #output}. */
     Process start(Class<?> program, String... arguments) throws IOException {
         return command(program, arguments).redirectOutput(output().toFile()).start();
     }
 
-    /** A program to be started; unless told otherwise, its standard output is a pipe. */
+    /** Returns a process builder for a main class. Standard output is a pipe unless the caller redirects it. */
     ProcessBuilder command(Class<?> program, String... arguments) {
         NodeJava java = JAVA.withMain(
                 program.getName(), Path.of("target", "test-classes").toAbsolutePath());
         return new ProcessBuilder(java.command(arguments)).redirectError(errors().toFile());
     }
 
-    /** Waits until a node that was just started listens. */
+    /** Waits until a newly started node logs that it is listening. */
     void awaitListening(Process node) {
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             assertThat(node.isAlive()).isTrue();
@@ -65,7 +65,7 @@ record NodeCommand(Path directory) {
         });
     }
 
-    /** Waits for the end of a process. */
+    /** Waits for a process to exit. Kills it and fails if it does not exit in time. */
     Ended end(Process process) throws IOException, InterruptedException {
         try {
             assertThat(process.waitFor(90, TimeUnit.SECONDS))
@@ -77,7 +77,7 @@ record NodeCommand(Path directory) {
         return new Ended(process.exitValue(), Files.readAllLines(errors(), StandardCharsets.UTF_8));
     }
 
-    /** What the last one said on standard output. */
+    /** Returns the file with the standard output of the most recent process. */
     Path output() {
         return directory.resolve("stdout");
     }

@@ -24,7 +24,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a real node says of itself to a scraper. */
+/** Tests the metrics that a real node exposes. */
 class NodeMetricsClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -159,7 +159,7 @@ class NodeMetricsClusterTest {
         }
     }
 
-    /** By Prometheus' own client. */
+    /** Returns the targets that Prometheus' own HTTP service discovery finds on the node. */
     private String discovered(MeasuredNode node) throws Exception {
         Path configuration = directory.resolve("prometheus.yml");
         Files.writeString(configuration, """
@@ -168,7 +168,7 @@ class NodeMetricsClusterTest {
                     http_sd_configs:
                       - url: %s
                 """.formatted(node.uri("/prometheus/sd")));
-        // It always takes so long, and says what has come until then.
+        // promtool always waits for the whole timeout, then prints the targets found so far.
         return Promtool.run("", "check", "service-discovery", "--timeout=1s", configuration.toString(), "registered");
     }
 

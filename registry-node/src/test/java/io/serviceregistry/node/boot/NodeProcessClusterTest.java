@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What holds for the process of a node alone, as its script starts it. */
+/** Tests behavior that only a node process started by its launcher script has, such as JVM-wide settings and file permissions. */
 @EnabledOnOs(OS.LINUX)
-@SuppressWarnings("NullAway.Init") // set before all tests
+@SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
 class NodeProcessClusterTest {
     @TempDir
     private static Path directory;
@@ -123,7 +123,7 @@ class NodeProcessClusterTest {
 
     @Test
     void theDataIsForItsOwnerAlone() {
-        // The node renames files meanwhile.
+        // Retries, because the node may rename files during the walk.
         await().ignoreExceptions().untilAsserted(() -> {
             try (Stream<Path> data = Files.walk(directory.resolve("data/n1"))) {
                 assertThat(data)

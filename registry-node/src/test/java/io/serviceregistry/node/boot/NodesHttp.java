@@ -17,7 +17,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
-/** Requests to the nodes' HTTP ports. */
+/** Sends requests to the HTTP ports of a test cluster's nodes. */
 final class NodesHttp {
     private final HttpClient client;
     private final String token;
@@ -33,12 +33,12 @@ final class NodesHttp {
         this.nodes = nodes;
     }
 
-    /** The same with a token; none when it is empty. */
+    /** Returns a client that sends the given bearer token, or no token if it is empty. */
     NodesHttp showing(String other) {
         return new NodesHttp(nodes, client, other);
     }
 
-    /** Makes a grant through a node. */
+    /** Sets an access grant through the given node. */
     void grant(String node, SetGrant grant) throws Exception {
         SetGrantRequest.Builder request =
                 SetGrantRequest.newBuilder().setWho(grant.who()).setTokenHash(grant.tokenHash());
@@ -55,7 +55,7 @@ final class NodesHttp {
         return client.send(request(method, node, path, body), BodyHandlers.ofString());
     }
 
-    /** Also of an answer that never ends. */
+    /** Returns the status code without reading the body, so it also works for streaming responses. */
     int status(String method, String node, String path, String body) throws Exception {
         HttpResponse<InputStream> answer = client.send(request(method, node, path, body), BodyHandlers.ofInputStream());
         answer.body().close();

@@ -46,14 +46,14 @@ import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A cluster of real nodes in this JVM, so that a test can reach into their memory. */
+/** A cluster of real nodes in the test's JVM, so that a test can access their memory. */
 final class NodesInOneJvm implements AutoCloseable {
     static final String CLUSTER_ID = "test";
 
     /** Settings for tests that are not about graceful shutdown: the default timeouts add seconds to each stop. */
     static final String QUICK_STOP = "stop: {drain: 100ms, leadership: 500ms}\n";
 
-    /** Of each node: clients, other nodes, Raft, HTTP. */
+    /** Number of ports per node: gRPC, peer, Raft and HTTP. */
     private static final int PORTS = 4;
 
     private final Path directory;
@@ -68,28 +68,28 @@ final class NodesInOneJvm implements AutoCloseable {
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<String> faults = new ConcurrentLinkedQueue<>();
 
-    /** Starts n1 and on; {@code settings} are more sections of the configuration. */
+    /** Starts nodes n1, n2 and so on. {@code settings} contains additional YAML sections for their configuration. */
     NodesInOneJvm(int nodes, Path directory, String settings) throws Exception {
         this(nodes, directory, settings, id -> NodeParts.STANDARD);
     }
 
-    /** The same, of nodes with settings that are asked for at each start. */
+    /** Starts a cluster. {@code settings} is called with the node id at each start of a node. */
     NodesInOneJvm(int nodes, Path directory, UnaryOperator<String> settings) throws Exception {
         this(nodes, directory, settings, id -> NodeParts.STANDARD, CLUSTER_ID, Optional.empty());
     }
 
-    /** The same, of nodes with parts that are asked for at each start. */
+    /** Starts a cluster. {@code parts} is called with the node id at each start of a node. */
     NodesInOneJvm(int nodes, Path directory, String settings, Function<String, NodeParts> parts) throws Exception {
         this(nodes, directory, id -> settings, parts, CLUSTER_ID, Optional.empty());
     }
 
-    /** Starts a cluster of another id, whose nodes were all restored from a backup if there is one. */
+    /** Starts a cluster with the given id. If a backup is given, first restores every node from it. */
     NodesInOneJvm(int nodes, Path directory, String settings, String clusterId, Optional<Path> backup)
             throws Exception {
         this(nodes, directory, id -> settings, id -> NodeParts.STANDARD, clusterId, backup);
     }
 
-    /** Plans a node of another cluster, and starts none. */
+    /** Allocates the ports and configuration of a single-node cluster with the given id, without starting it. */
     NodesInOneJvm(Path directory, String clusterId) {
         this.parts = id -> NodeParts.STANDARD;
         this.steady = Optional.empty();
@@ -140,18 +140,18 @@ final class NodesInOneJvm implements AutoCloseable {
         }
     }
 
-    /** Starts three nodes for a test that is not about elections: see {@link SteadyLeadership}. */
+    /** Starts three nodes with a stable leader, for a test that is not about elections: see {@link SteadyLeadership}. */
     static NodesInOneJvm steady(Path directory, String settings) throws Exception {
         return steady(directory, id -> settings, id -> FeatureLevel.NEWEST);
     }
 
-    /** The same, of nodes with settings and a supported feature level that are asked for at each start. */
+    /** Starts three nodes with a stable leader. {@code settings} and {@code level} are called with the node id at each start. */
     static NodesInOneJvm steady(Path directory, UnaryOperator<String> settings, ToIntFunction<String> level)
             throws Exception {
         return steady(directory, CLUSTER_ID, settings, level);
     }
 
-    /** Starts three steady nodes with the given cluster id. */
+    /** Starts three nodes with a stable leader and the given cluster id. */
     static NodesInOneJvm steady(
             Path directory, String clusterId, UnaryOperator<String> settings, ToIntFunction<String> level)
             throws Exception {
@@ -178,7 +178,7 @@ final class NodesInOneJvm implements AutoCloseable {
         return ids.stream().filter(other -> !other.equals(id)).toList();
     }
 
-    /** One more node, which is configured with all; it waits to be added. */
+    /** Starts an additional node, whose configuration lists all nodes. It waits to be added to the cluster. */
     void startGuest(String id) throws Exception {
         ports.addAll(FreePorts.find(PORTS));
         ids.add(id);
@@ -186,7 +186,7 @@ final class NodesInOneJvm implements AutoCloseable {
         startAside(id);
     }
 
-    /** Starts a node that may have to wait for its part in the cluster. */
+    /** Starts a node on another thread, because the start may block until the node joins the cluster. */
     void startAside(String id) {
         Thread starter = new Thread(() -> {
             try {
@@ -200,7 +200,7 @@ final class NodesInOneJvm implements AutoCloseable {
         starter.start();
     }
 
-    /** A node that does not run is to start elsewhere; whoever starts from now on is configured so. */
+    /** Assigns new ports to a stopped node. Nodes that start from now on are configured with them. */
     void move(String id) {
         int first = PORTS * ids.indexOf(id);
         List<Integer> fresh = FreePorts.find(PORTS);
@@ -213,7 +213,7 @@ final class NodesInOneJvm implements AutoCloseable {
         }
     }
 
-    /** Stops a node, and takes its disk away. */
+    /** Stops a node and deletes its data directory. */
     void wipe(String id) throws IOException {
         stop(id);
         try (Stream<Path> files = Files.walk(directory.resolve(id))) {
@@ -244,7 +244,7 @@ final class NodesInOneJvm implements AutoCloseable {
                 .build();
     }
 
-    /** They wait for one another: a cluster begins when all its members have met. */
+    /** Starts all nodes concurrently, because the cluster bootstraps only when all its members can reach each other. */
     private void startTogether() throws Exception {
         ExecutorService starters = Executors.newFixedThreadPool(ids.size());
         try {
@@ -277,7 +277,7 @@ final class NodesInOneJvm implements AutoCloseable {
         }
     }
 
-    /** Stops a node. Of steady nodes, a majority that is left has a leader when this returns. */
+    /** Stops a node. In a cluster with a stable leader, then waits until a remaining majority has a leader. */
     void stop(String id) {
         stopOnly(id);
         List<String> left = ids.stream().filter(running::containsKey).toList();
@@ -298,12 +298,12 @@ final class NodesInOneJvm implements AutoCloseable {
         }
     }
 
-    /** What nodes said they cannot go on for. */
+    /** Returns the messages of all fatal errors and failed asynchronous starts. */
     List<String> faults() {
         return List.copyOf(faults);
     }
 
-    /** What a node says of itself. One that does not answer fails as an assertion does, so that who waits for a status waits on. */
+    /** Returns a node's status. Throws {@link AssertionError} if the call fails, so that {@code untilAsserted} retries. */
     StatusResponse status(String id) {
         try {
             return AdminServiceGrpc.newBlockingStub(channel(id))
@@ -334,17 +334,17 @@ final class NodesInOneJvm implements AutoCloseable {
         return config(id).self().addresses().find(port).orElseThrow().port();
     }
 
-    /** From now on a node is called by this channel. */
+    /** Replaces the gRPC channel that is used to call a node. */
     void callBy(String id, ManagedChannel channel) {
         Objects.requireNonNull(channels.put(id, channel)).shutdown();
     }
 
-    /** The beginning of a node's URLs. */
+    /** Returns the base URL of a node's HTTP port. */
     String http(String id) {
         return "http://127.0.0.1:" + ports.get(PORTS * ids.indexOf(id) + 3);
     }
 
-    /** What a node answers by HTTP. */
+    /** Returns the routes of a node's first HTTP server. */
     List<String> routes(String id) throws ReflectiveOperationException {
         return ((List<?>) read(node(id), "doors"))
                 .stream()
@@ -355,7 +355,7 @@ final class NodesInOneJvm implements AutoCloseable {
                         .routes();
     }
 
-    /** Changes one number in the memory of a node, as a flipped bit would: the id of the next lease it grants. */
+    /** Corrupts a node's in-memory state, as a bit flip would, by adding {@code by} to its next lease id. */
     void damage(String id, long by) throws ReflectiveOperationException {
         Object applier = read(read(read(node(id), "replica"), "state"), "applier");
         Object leases = read(read(applier, "state"), "leases");
@@ -381,7 +381,7 @@ final class NodesInOneJvm implements AutoCloseable {
     @Override
     public void close() throws Exception {
         for (Thread starter : starters) {
-            starter.interrupt(); // it may still wait
+            starter.interrupt(); // the node may still be waiting to join
             starter.join();
         }
         channels.values().forEach(ManagedChannel::shutdownNow);

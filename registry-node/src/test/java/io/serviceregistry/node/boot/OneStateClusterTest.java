@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The table of writers and readers: once a node has applied what any door was told, all its doors say the same. */
+/** Tests every pair of writing and reading protocols: once a node has applied a write, all its protocols return the same data. */
 class OneStateClusterTest {
     private static List<DoorsOfNode> doors;
 
@@ -37,12 +37,13 @@ class OneStateClusterTest {
         assertEveryReaderFinds(0, writer, service, "deregistered");
     }
 
-    /** Nobody asks twice. */
+    /** Asserts that every protocol of every node returns the expected instances on the first attempt, without retries. */
     private static void assertEveryReaderFinds(int instances, DoorWriter writer, String service, String when)
             throws Exception {
         SoftAssertions table = new SoftAssertions();
         for (DoorsOfNode at : doors) {
-            // Eureka, DNS and Prometheus read what their node has applied; a linearizable read waits for that.
+            // Eureka, DNS and Prometheus read the node's local state, so first wait with a linearizable read until it
+            // is current.
             at.json(DoorsOfNode.rest(service) + "/instances");
             for (DoorReader reader : DoorReader.values()) {
                 table.assertThat(reader.find(at, service))

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code IntentHolds} on three real nodes: for an instance, a service and a zone, through another leader, restarts, and to its end. */
+/**
+ * Tests the invariant {@code IntentHolds} on three nodes: status overrides of an instance, a service and a zone survive leader changes and
+ * restarts until they are cleared or expire.
+ */
 class OverridesClusterTest {
     private static final InstanceKey P1 = key("payments", "p1");
     private static final InstanceKey P2 = key("payments", "p2");
@@ -99,7 +102,7 @@ class OverridesClusterTest {
             nodes.start(id);
             soon(() -> assertThat(nodes.status(id).getReady()).isTrue());
         }
-        register(P1, "a"); // the same instance again, and one that was not there
+        register(P1, "a"); // re-registers an instance, then registers a new one in the overridden zone
         register(key("carts", "c1"), "a");
         holds();
         everywhere(key("carts", "c1"), DOWN, "power");
@@ -118,7 +121,7 @@ class OverridesClusterTest {
         assertThat(overrides("n3")).extracting(Override::getReason).containsExactly("disk");
     }
 
-    /** The watch tells of these instances next, all at one revision. */
+    /** Asserts that the next watch events are overrides of these instances, all at the same revision. */
     private void tells(InstanceKey... keys) {
         soon(() -> {
             assertThat(told).extracting(WatchEvent::getKey).containsExactly(keys);
@@ -130,7 +133,7 @@ class OverridesClusterTest {
         told.clear();
     }
 
-    /** The three overrides, on each node. */
+    /** Asserts that all three overrides are in effect on every node. */
     private void holds() {
         everywhere(P1, DOWN, "power");
         everywhere(P2, OUT, "disk");
@@ -159,7 +162,7 @@ class OverridesClusterTest {
         }
     }
 
-    /** Follows a node's changes until it ends. */
+    /** Collects the change events of a node on a background thread, until the node stops or the test ends. */
     private void watch(String id) {
         WatchRequest all = WatchRequest.newBuilder()
                 .setFilter(InstanceFilter.INSTANCE_FILTER_ALL)

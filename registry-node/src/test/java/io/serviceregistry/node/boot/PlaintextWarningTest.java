@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** A node says at its start that it takes plaintext beyond loopback. None listens here: a file is in the place of its data directory. */
+/**
+ * Tests the startup warning about plaintext on a non-loopback address. No port is opened: the data directory is a file, so the start fails
+ * early.
+ */
 class PlaintextWarningTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(Node.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();

@@ -9,15 +9,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
-/** A node as it is packaged, with one thing wrong: {@code FAULT CONFIG}. */
+/** Runs the packaged node with one injected fatal error. Arguments: {@code FAULT CONFIG}. */
 final class PlantedFault {
     private PlantedFault() {}
 
-    /** What goes wrong. */
+    /** The fatal errors that can be injected. */
     enum Fault {
-        /** The thread that applies the log meets an error that is none of apply's, and Ratis closes the member. */
+        /** The thread that applies the Raft log is interrupted, so Ratis closes the member. */
         RATIS_CLOSES(() -> onceRunning(thread -> thread.getName().contains("StateMachineUpdater"), Thread::interrupt)),
-        /** A thread dies of a bug. */
+        /** A thread dies of an uncaught exception. */
         A_THREAD_DIES(() -> onceRunning(PlantedFault::proposes, ignored -> {
             throw new IllegalStateException("boom");
         })),
@@ -26,7 +26,7 @@ final class PlantedFault {
             byte[][] hoard = new byte[1 << 20][];
             Arrays.setAll(hoard, each -> new byte[1 << 20]);
         })),
-        /** Nobody reads the log, its pipe is full, and a thread dies. */
+        /** A thread dies while standard output is blocked on a full pipe. */
         THE_LOG_IS_STUCK(() -> onceRunning(PlantedFault::proposes, ignored -> {
             byte[] muchToSay = "x".repeat(1 << 20).getBytes(StandardCharsets.US_ASCII);
             daemon("talk", () -> System.out.write(muchToSay, 0, muchToSay.length));
@@ -34,7 +34,7 @@ final class PlantedFault {
                 throw new IllegalStateException("boom");
             });
         })),
-        /** The thread that writes the log does not begin, and never ends. */
+        /** The thread that writes the Raft log hangs at its start and ignores interrupts. */
         THE_LOG_WRITER_HANGS(() ->
                 CodeInjectionForTesting.put("SegmentedRaftLogWorker.runWorker", (local, remote, arguments) -> hang()));
 
@@ -56,7 +56,7 @@ final class PlantedFault {
             try {
                 never.await();
             } catch (InterruptedException e) {
-                continue; // not even then
+                continue; // keeps hanging after an interrupt
             }
         }
     }
@@ -70,7 +70,7 @@ final class PlantedFault {
                 .anyMatch(frame -> frame.getMethodName().equals(method));
     }
 
-    /** Waits on a thread of its own for another one that fits, and does something to it, or dies trying. */
+    /** Starts a thread that waits until a matching thread exists and passes it to {@code then}. An exception there is left uncaught. */
     private static void onceRunning(Predicate<Thread> which, Consumer<Thread> then) {
         daemon("planted", () -> {
             while (true) {

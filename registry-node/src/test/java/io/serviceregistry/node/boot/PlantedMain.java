@@ -17,20 +17,20 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * The process of a node that lacks something on purpose: {@code -Dplanted=NAME ... --config FILE}, where the name is one of
- * {@link Planted}. For fault runs, which must notice it.
+ * Runs a node with a deliberate bug, to verify that fault injection runs detect it. Usage: {@code -Dplanted=NAME ... --config FILE}, where
+ * the name is a constant of {@link Planted}.
  */
 public final class PlantedMain {
-    /** What is wrong with the node. */
+    /** The deliberate bugs that a node can run with. */
     private enum Planted implements NodeParts {
-        /** Nothing, but decisions of old terms come late: see {@link HeldBackDecisions}. */
+        /** No bug (the control case), but proposals from the previous term arrive late: see {@link HeldBackDecisions}. */
         HELD_BACK_DECISIONS {
             @Override
             public Replicator replicator(RatisNode raft, Views views) {
                 return new HeldBackDecisions(raft.replicator(), views);
             }
         },
-        /** The same, and apply does not look at the proposer's term. */
+        /** Proposals from the previous term arrive late, and apply does not check the proposer's term. */
         NO_TERM_CHECK {
             @Override
             public RatisNode raft(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
@@ -42,7 +42,7 @@ public final class PlantedMain {
                 return new HeldBackDecisions(raft.replicator(), views);
             }
         },
-        /** Entries are acknowledged before they are forced to the disk. */
+        /** Log entries are acknowledged before fsync. */
         LATE_FORCES {
             @Override
             public RatisNode raft(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
@@ -63,7 +63,7 @@ public final class PlantedMain {
                 return PlantedRaft.withUnconditionalRegistrations(settings, surroundings);
             }
         },
-        /** Linearizable reads are confirmed by Ratis' read index instead of our barrier. */
+        /** Linearizable reads use Ratis' read index instead of the node's own read barrier. */
         RATIS_READS {
             @Override
             public RatisNode raft(RaftSettings settings, RaftSurroundings surroundings) throws IOException {

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Too many and too large, at the four ports. After each test good callers are served. */
-@SuppressWarnings("NullAway.Init") // set before all tests
+/** Tests the count and size limits of all four ports. After each test, the node must still serve well-behaved clients. */
+@SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
 class PortLimitsClusterTest {
     private static final int CONNECTIONS = 6;
     private static final int PER_ADDRESS = 4;
@@ -159,7 +159,7 @@ class PortLimitsClusterTest {
         assertResetsAreLimited(port, Wire.WINDOW_UPDATE, Integer.MAX_VALUE);
     }
 
-    /** The port {@code http} answers pings for as long as the answers are taken. */
+    /** Excludes the HTTP port, which responds to any number of pings as long as the client reads the responses. */
     @ParameterizedTest
     @EnumSource(names = {"GRPC", "PEER", "RAFT"})
     void aFloodOfPingsEndsTheConnection(Port port) throws Exception {
@@ -215,14 +215,14 @@ class PortLimitsClusterTest {
 
         assertThatThrownBy(() -> node.call(port, message, "identity"))
                 .hasMessageContaining("exceeds maximum size " + (mebibytes << 20));
-        // gRPC stops inflating at the limit, and does not tell the caller why.
+        // gRPC stops decompressing at the limit, and does not report the reason to the client.
         assertThatThrownBy(() -> node.call(port, message, "gzip")).hasMessageStartingWith("UNKNOWN");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"GRPC", "PEER", "RAFT"})
     void aMessageThatIsTooDeepIsRefused(Port port) {
-        // These two begin and end a group, as field 15.
+        // The two characters are the protobuf start-group and end-group tags of field 15.
         byte[] groups = ("{".repeat(101) + "|".repeat(101)).getBytes(StandardCharsets.US_ASCII);
 
         assertThatThrownBy(() -> node.call(port, groups, "identity"))

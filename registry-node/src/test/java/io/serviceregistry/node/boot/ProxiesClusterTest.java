@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples of proxies do what they are for, with the programs that they are written for. Of three nodes, one is there. */
+/** Tests the example proxy configurations with real nginx and HAProxy. Only one of the three configured nodes is running. */
 class ProxiesClusterTest {
     private static final Path EXAMPLES = Path.of("../cluster-config/proxies");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -60,7 +60,8 @@ class ProxiesClusterTest {
     void nginxPassesOnWhatItIsTo() throws Exception {
         requireInstalled("nginx", "-v");
         Path server = example("nginx.conf", "listen ", "listen 127.0.0.1:");
-        // What Debian's own configuration has around it; as root, since nobody else may look into the folder of a test.
+        // Wraps the example as Debian's nginx.conf would. Runs as root, because other users cannot read the test's
+        // directory.
         String temporary = List.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi").stream()
                 .map(kind -> kind + "_temp_path " + directory.resolve(kind) + ";\n")
                 .collect(Collectors.joining());
@@ -112,7 +113,7 @@ class ProxiesClusterTest {
         assertThat(get("/v1/watch:poll?filter=all" + hundred).statusCode()).isEqualTo(200);
     }
 
-    /** Each is read before the next thing happens: a proxy that gathers them would never pass on the first. */
+    /** Reads each event before causing the next, so a proxy that buffers responses would never deliver the first. */
     private void assertEventsComeAsTheyHappen() throws Exception {
         HttpResponse<InputStream> stream =
                 client.send(request("/v1/watch?services=orders").build(), BodyHandlers.ofInputStream());
@@ -175,7 +176,7 @@ class ProxiesClusterTest {
                 .timeout(PATIENCE);
     }
 
-    /** An example with the ports of this test: the first node is the one that runs, and nobody is at those of the others. */
+    /** Writes a copy of an example with this test's ports. The first backend is the running node; the others are unused ports. */
     private Path example(String name, String listen, String listenHere) throws IOException {
         AddMemberRequest node = nodes.asMember("n1");
         String text = Files.readString(EXAMPLES.resolve(name))

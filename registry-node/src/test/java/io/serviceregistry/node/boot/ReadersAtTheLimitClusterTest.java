@@ -50,23 +50,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A node with the heap that the manual recommends for 10,000 instances, all in one service and with leases of the default TTL. Each test
- * opens as many readers of that service as the node allows, first slow and then fast ones. The node must stay up and expire no lease.
+ * Tests a node with the heap that the manual recommends for 10,000 instances, all in one service and with the default lease TTL. Each test
+ * opens the maximum number of readers of that service, first slow and then fast ones. The node must stay up and expire no lease.
  */
 @LongForm
 @Tag("soak")
 @EnabledOnOs(OS.LINUX)
-@SuppressWarnings("NullAway.Init") // set before all tests
+@SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
 class ReadersAtTheLimitClusterTest {
     private static final int INSTANCES = 10_000;
 
-    /** Of the 8,192 that fit into this heap. */
+    /** Number of connections to open, just below the limit of 8,192 for this heap size. */
     private static final int CONNECTIONS = 8_000;
 
-    /** This many HTTP/2 connections with this many streams each are the 10,000 watches or blocking queries that a node allows. */
+    /** Number of HTTP/2 connections, and of streams on each. The product is the node's limit of 10,000 watches or blocking queries. */
     private static final int STREAMS = 100;
 
-    /** Long enough for slow readers to be disconnected and replaced by waiting ones. */
+    /** Duration of the load. Long enough for slow readers to be disconnected and replaced by waiting ones. */
     private static final Duration LOAD = Duration.ofSeconds(8);
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -218,7 +218,9 @@ class ReadersAtTheLimitClusterTest {
         assertThat(get("/metrics").body()).containsPattern("registry_changes_total\\S*lapsed\\S* 0.0");
     }
 
-    /** HTTP/2 connections need none: they are too few to overflow the node's queue of handshakes. */
+    /**
+     * Returns a small request that completes the handshake. HTTP/2 connections need none: they are too few to exceed the handshake limit.
+     */
     private static byte[] greeting(int port, int connections) {
         if (connections < CONNECTIONS) {
             return new byte[0];
@@ -230,12 +232,12 @@ class ReadersAtTheLimitClusterTest {
         return ("GET " + path + " HTTP/1.1\r\nhost: 127.0.0.1\r\n\r\n").getBytes(US_ASCII);
     }
 
-    /** With its length, for a service name of three letters. */
+    /** Returns a length-prefixed DNS SRV query for TCP. The service name must have three letters. */
     private static String srvQuery(String service) {
         return "\0\44\0\1\0\0\0\1\0\0\0\0\0\0\3" + service + "\7service\6consul\0\0\41\0\1";
     }
 
-    /** Does not wait for the response: a lost renewal shows as an expired lease. */
+    /** Renews all leases without waiting for the response. A lost renewal shows up as an expired lease. */
     private static void renew() {
         var unused = RegistrationServiceGrpc.newFutureStub(channel)
                 .renew(RenewRequest.newBuilder().addAllLeaseIds(LEASES).build());

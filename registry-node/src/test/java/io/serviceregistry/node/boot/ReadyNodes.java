@@ -10,7 +10,7 @@ import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What a load balancer does: takes each new connection to the first node that says it is ready. */
+/** A TCP load balancer for tests, which forwards each new connection to the first node that is ready. */
 final class ReadyNodes implements AutoCloseable {
     private final NodesInOneJvm nodes;
     private final NodesHttp http;
@@ -25,12 +25,12 @@ final class ReadyNodes implements AutoCloseable {
         start(this::take);
     }
 
-    /** The beginning of its URLs. */
+    /** Returns the base URL of the load balancer. */
     String url() {
         return "http://127.0.0.1:" + listener.getLocalPort();
     }
 
-    /** The node that the last connection went to. */
+    /** Returns the id of the node that received the most recent connection. */
     String last() {
         return last;
     }
@@ -46,7 +46,7 @@ final class ReadyNodes implements AutoCloseable {
                 start(() -> copy(caller, node));
                 start(() -> copy(node, caller));
             } catch (IOException e) {
-                // Closed, or the node has gone in this moment: the caller comes again.
+                // The listener is closed, or the node has just stopped and the client will reconnect.
             }
         }
     }
@@ -59,7 +59,7 @@ final class ReadyNodes implements AutoCloseable {
         }
     }
 
-    /** The end of one side is that of both. */
+    /** Copies bytes in one direction, and closes both sockets when the stream ends. */
     private static void copy(Socket from, Socket to) {
         try (from;
                 to;
@@ -67,7 +67,7 @@ final class ReadyNodes implements AutoCloseable {
                 OutputStream out = to.getOutputStream()) {
             in.transferTo(out);
         } catch (IOException e) {
-            // The other way has ended.
+            // The opposite direction has closed the sockets.
         }
     }
 

@@ -36,10 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The data directory of a node and a backup, both written by a release, with one of everything: this version opens
- * them and finds them whole.
- */
+/** Tests that this version reads the data directory and the backup of each release without loss. Both contain every kind of data. */
 class ReleasedDataClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String DATA = "data.zip";
@@ -56,7 +53,9 @@ class ReleasedDataClusterTest {
               leadership: 500ms
             """;
 
-    /** Registered under a request id, which is remembered; the last one again, so that its first lease is replaced. */
+    /**
+     * Instances that are registered with request ids, to test deduplication. The last one replaces the lease of an earlier registration.
+     */
     private static final List<String> INSTANCES = List.of("""
             key { namespace: "billing" service: "invoices" instance_id: "http://10.0.0.1:8443/a&b" }
             endpoints { uri: "https://10.0.0.1:8443/api" } endpoints { name: "admin" uri: "http://[2001:db8::1]:9000" }
@@ -79,7 +78,7 @@ class ReleasedDataClusterTest {
             service { service: "orders" } status: EFFECTIVE_STATUS_DRAINING reason: "move" expires_after_millis: 2592000000""", """
             zone { namespace: "billing" zone: "east" } status: EFFECTIVE_STATUS_OUT_OF_SERVICE reason: "power" owner: "bo\"""");
 
-    /** All of a zone falls silent at once: both services are held. */
+    /** Services whose leases all expire at once in one zone, which puts them in self-preservation. */
     private static final List<String> CUT_OFF = List.of("inventory", "shipping");
 
     private static final int OF_EACH = 6;
@@ -134,7 +133,7 @@ class ReleasedDataClusterTest {
         }
     }
 
-    /** As people read it: every instance of every service in whatever status, every override, what is held. */
+    /** Returns the catalog as text: every service with its self-preservation state, its instances in any status, and all overrides. */
     private static String answers(NodesInOneJvm nodes) {
         StringBuilder text = new StringBuilder();
         for (String namespace : NAMESPACES) {
@@ -161,7 +160,7 @@ class ReleasedDataClusterTest {
         return text.toString();
     }
 
-    /** A restored registry counts on from far ahead, and renews whoever was alive. */
+    /** Removes revisions, timestamps and renewal counts. A restore advances the revision and renews all live leases. */
     private static String withoutCounts(String answers) {
         return answers.replaceAll("(?m)^ *([a-z]+_revision|[a-z]+_at_millis|renewals): \\d+\n", "")
                 .replaceAll("since_millis: \\d+", "since_millis: set");
@@ -195,7 +194,7 @@ class ReleasedDataClusterTest {
                 .toList();
     }
 
-    /** The instances are registered by the requests 1 and on of one client. */
+    /** Registers the instance at position {@code sequence}, starting at 1, with that sequence number in its request id. */
     private static RegisterResponse register(NodesInOneJvm nodes, int sequence) throws TextFormat.ParseException {
         RegisterRequest.Builder request = RegisterRequest.newBuilder();
         request.getRequestIdBuilder()
@@ -244,7 +243,7 @@ class ReleasedDataClusterTest {
                         .allSatisfy(service ->
                                 assertThat(instances(nodes, "default", service)).allMatch(Instance::getHeld)));
         await().atMost(PATIENCE.multipliedBy(3)).untilAsserted(() -> {
-            renewed(nodes, leaseOf(nodes, "payments", "critical")); // entries enough for a snapshot
+            renewed(nodes, leaseOf(nodes, "payments", "critical")); // adds log entries until a snapshot is taken
             assertThat(nodes.status("n1").getSnapshotIndex()).isPositive();
         });
     }

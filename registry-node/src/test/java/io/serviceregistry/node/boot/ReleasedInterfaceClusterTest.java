@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What programs of others know of a released node is there at this one: HTTP, metrics, exit codes, the embedded registry. */
+/** Tests backward compatibility with released nodes: HTTP routes, metrics, exit codes and the API of the embedded registry. */
 class ReleasedInterfaceClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Pattern SAMPLE = Pattern.compile("(?m)^(registry_\\w*)(?:\\{(.*)})? ");

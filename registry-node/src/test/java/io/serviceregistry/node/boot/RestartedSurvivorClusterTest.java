@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The node n1 has restarted without a majority. Its log ends with a revocation that its disk does not prove committed. */
+/** Tests stale reads on a node that restarted without a majority. Its log ends with a revocation that is not known to be committed. */
 class RestartedSurvivorClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String WEB = "/v1/namespaces/default/services/web/instances";
@@ -76,7 +76,7 @@ class RestartedSurvivorClusterTest {
         root.ok("POST", "n1", "/v1/grants:revoke", "{\"who\": \"token:revoked\"}");
 
         nodes.stopAll();
-        Files.write(mark, markBeforeRevocation); // as after a crash: no final mark and no final snapshot
+        Files.write(mark, markBeforeRevocation); // simulates a crash: no final low-water mark and no final snapshot
         deleteSnapshots(directory.resolve("n1"));
         nodes.start("n1");
         await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> http.ok("GET", "n1", WEB + LOCAL, ""));

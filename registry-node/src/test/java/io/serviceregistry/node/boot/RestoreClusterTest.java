@@ -31,13 +31,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The process that restores is killed, and started again with the same arguments. */
+/** Tests that a restore process can be killed at any time and then rerun with the same arguments. */
 @LongForm
 class RestoreClusterTest {
-    /** The restore of so many takes about as long as the start of its process. */
+    /** Number of instances in the backup, chosen so that the restore takes about as long as the JVM's startup. */
     private static final int INSTANCES = 30_000;
 
-    /** Half of them within the restore, half at any moment; {@code -Drounds=N} for N times as many. */
+    /** Number of kills: half during the restore itself, half at a random time. {@code -Drounds=N} multiplies it by N. */
     private static final int KILLS = 6 * Integer.getInteger("rounds", 1);
 
     private static final String MARK = "restore.unfinished";
@@ -63,11 +63,11 @@ class RestoreClusterTest {
             Process process = nodes.start(Main.class, arguments(nodes, killed, backup));
             long afterMillis;
             if (kill % 2 == 0) {
-                // However long a busy machine takes to get there, these are killed within the restore itself.
+                // Waits for the marker file, so that the kill hits the restore itself even on a busy machine.
                 awaitMark(killed, process);
                 afterMillis = random.nextLong(1 + usualMillis / 20);
             } else {
-                // From the start of the JVM's own work to a little after the end.
+                // Picks a time between the end of the JVM's startup and shortly after the end of the restore.
                 afterMillis = usualMillis / 3 + random.nextLong(usualMillis);
             }
             process.waitFor(afterMillis, TimeUnit.MILLISECONDS);
@@ -92,7 +92,7 @@ class RestoreClusterTest {
         }
         assertThat(unfinished).as("kills within the restore itself").isPositive();
 
-        // A random kill rarely hits the moment at which the mark is written.
+        // Simulates a kill while the marker file is being written, which a random kill rarely hits.
         Path killedAtMark = Files.createDirectory(directory.resolve("killed-at-mark"));
         Files.createFile(killedAtMark.resolve(MARK + ".tmp"));
         assertThat(restore(nodes, killedAtMark, backup).exitCode()).isZero();
@@ -117,7 +117,7 @@ class RestoreClusterTest {
         return new String[] {"--config", config.toString(), "--restore", backup.toString()};
     }
 
-    /** All files by name; of the membership what does not differ from directory to directory, and no lock. */
+    /** Returns a comparable form of each file by name. Omits the lock file and the values that are unique to a data directory. */
     private static Map<String, String> content(Path data) throws IOException {
         Map<String, String> content = new TreeMap<>();
         try (Stream<Path> files = Files.walk(data)) {

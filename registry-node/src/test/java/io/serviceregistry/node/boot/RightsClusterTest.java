@@ -60,7 +60,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** The life of a closed cluster of three, of which n3 begins in a version that knows no rights. */
+/** Tests three nodes that enforce access control, through an upgrade and a restore. Node n3 starts at a feature level without grants. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RightsClusterTest {
@@ -180,10 +180,10 @@ class RightsClusterTest {
                 root.ok("GET", "n1", "/v1/status", "").path("commit_index").asLong();
         String large = PAYMENTS.replace("payments", "large")
                 .replace("}", ", \"metadata\": {\"a\": \"" + "x".repeat(8_000) + "\"}}");
-        for (int i = 0; i < 400; i++) { // a file of the log, and the entries that are preserved
+        for (int i = 0; i < 400; i++) { // fills one log segment plus the preserved entries
             root.ok("POST", "n1", "/register", large);
         }
-        // A snapshot waits for the nodes to compare their states, so no number of writes is sure to be enough.
+        // A snapshot waits for the consistency check, so no fixed number of writes is guaranteed to trigger one.
         soon(() -> {
             for (int i = 0; i < 10; i++) {
                 root.ok("POST", "n1", "/register", large);
@@ -259,7 +259,7 @@ class RightsClusterTest {
         }
     }
 
-    /** By the names of its segments: {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}. */
+    /** Returns the first index of a node's Raft log, from the segment names {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}. */
     private long firstIndexInTheLogOf(String id) {
         try (Stream<Path> files = Files.walk(directory.resolve(id))) {
             return files.map(file -> file.getFileName().toString())
@@ -268,11 +268,11 @@ class RightsClusterTest {
                     .min()
                     .orElse(0);
         } catch (IOException | UncheckedIOException e) {
-            return 0; // a file went while they were listed
+            return 0; // a file was deleted during the listing
         }
     }
 
-    /** What becomes of a call with a certificate of these names, by gRPC and by both versions of HTTP. */
+    /** Returns the outcomes of a status request over gRPC, HTTP/1.1 and HTTP/2, with a client certificate that has these URIs. */
     private List<String> statusFor(String... uris) throws Exception {
         Visitor visitor = new Visitor(authority.issue(Authority.request(uris)), authority);
         ManagedChannel channel = visitor.channel(nodes.port("n2", Port.GRPC));
@@ -292,7 +292,7 @@ class RightsClusterTest {
         return said;
     }
 
-    /** Until all have compared their digests beyond what is in the log now. Writes make the entries that it takes. */
+    /** Waits until all nodes have passed a consistency check at or after the current commit index. Writes to advance the log. */
     private void awaitAgreement() throws Exception {
         long index = root.ok("GET", "n1", "/v1/status", "").path("commit_index").asLong();
         soon(() -> {

@@ -22,9 +22,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every HTTP route of a closed node, with the right that it needs and what it asks the gate for. One that is not here fails the build. */
+/** Tests the permission and the admission action of every HTTP route. A route that is missing from the table fails the test. */
 class RoutesAtTheGateClusterTest {
-    /** Route, right, action, a good body. {@code SERVICE} is the path of a service, {@code _} a name. Consul's are in {@link ConsulRights}. */
+    /**
+     * Columns: method, path, permission, action and a valid body. {@code SERVICE} stands for the path of a service, and {@code _} for a
+     * name. The Consul routes are in {@link ConsulRights}.
+     */
     private static final String TABLE = """
             POST   /register                          REGISTER  REGISTER ORDERS
             POST   /heartbeat                         REGISTER  RENEW    ORDERS

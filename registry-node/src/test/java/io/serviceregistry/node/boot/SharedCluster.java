@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * expires soon: other tests expect the revision to change only when they write.
  */
 final class SharedCluster implements AutoCloseable {
-    /** Differs from the id of other test clusters, because Ratis registers its metrics and MBeans JVM-wide by group and node id. */
+    /** A cluster id that no other test uses, because Ratis registers its metrics and MBeans JVM-wide by group and node id. */
     static final String CLUSTER_ID = "shared-cluster";
 
     private static final String SETTINGS = """

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node starts on a file that is shipped, as it is printed; only its ports are free ones. */
+/** Tests that a node starts with the shipped example configuration, with only the ports overridden. */
 class ShippedConfigurationClusterTest {
     @TempDir
     private Path directory;

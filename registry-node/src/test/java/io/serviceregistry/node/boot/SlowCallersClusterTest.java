@@ -22,8 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Too slow, at the four ports. Each test waits for all its callers at once; after it good callers are served. */
-@SuppressWarnings("NullAway.Init") // set before all tests
+/** Tests the timeouts of all four ports. Each test runs its slow clients concurrently. Afterwards the node must still serve others. */
+@SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
 class SlowCallersClusterTest {
     private static final String HEAD = " HTTP/1.1\r\nhost: 127.0.0.1\r\n";
 
@@ -60,7 +60,7 @@ class SlowCallersClusterTest {
         List<Wire> slow = new ArrayList<>();
         for (Port port : Port.values()) {
             slow.add(node.dial(port));
-            slow.add(node.dial(port).text("\26\3\1")); // TLS begins so
+            slow.add(node.dial(port).text("\26\3\1")); // the first bytes of a TLS handshake
             slow.add(node.dial(port).text("PRI * HT"));
             Wire inHeaders = node.dial(port).greet();
             inHeaders.begin(LimitedNode.path(port));

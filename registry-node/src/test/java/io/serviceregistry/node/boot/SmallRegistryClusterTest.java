@@ -12,10 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/**
- * The commands of {@code docs/http.md}, each asked of the leader and of a follower of three real nodes: what one of them is told, the
- * next one knows.
- */
+/** Tests the simple HTTP API examples of {@code docs/http.md} on three nodes: a write to one node is immediately visible on another. */
 class SmallRegistryClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -111,7 +108,7 @@ class SmallRegistryClusterTest {
         assertThat(post(leader, "/heartbeat", body).statusCode()).isEqualTo(404);
     }
 
-    /** A follower that has not heard of a registration yet must not take its heartbeat for one of nobody. */
+    /** A follower that has not yet applied a registration must not reject its heartbeat as unknown. */
     @Test
     void aHeartbeatElsewhereRightAfterARegistrationIsNeverUnknown() throws Exception {
         String leader = leader();
@@ -143,7 +140,7 @@ class SmallRegistryClusterTest {
         }
     }
 
-    /** The leader and a follower, either way round. */
+    /** Returns the node pairs to test: leader and follower, follower and leader, and the same follower twice. */
     private static List<List<String>> pairs() {
         String leader = leader();
         String follower = nodes.others(leader).get(0);

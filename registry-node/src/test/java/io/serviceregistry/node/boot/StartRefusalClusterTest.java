@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that cannot start says why in one line and ends with the exit code of that reason: the real process. */
+/** Tests that a node process that fails to start prints the cause in one line and exits with the matching code. */
 class StartRefusalClusterTest {
     @TempDir
     private Path directory;
@@ -67,7 +67,7 @@ class StartRefusalClusterTest {
 
     @Test
     void aDataDirectoryThatCannotBeMade() throws Exception {
-        // A file in its place: rights would not do, because root has them all.
+        // Blocks the path with a file, because file permissions do not restrict root.
         Files.writeString(directory.resolve("data"), "a file");
         assertRefused(start(config("data", "")), ExitCode.DATA_DIRECTORY, "node.data-dir", "cannot be written");
     }

@@ -18,13 +18,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The elections of a cluster in this JVM whose test is about something else. Members stand, in turn, only while nobody leads: so a leader
- * stays until it hands over or is stopped, however busy the machine is. Thread-safe.
+ * Controls the elections of an in-process cluster, for tests that are not about elections. Members start an election, in turn, only if
+ * there is no leader, so a leader remains until it transfers leadership or stops, even on a busy machine. Thread-safe.
  */
 final class SteadyLeadership implements AutoCloseable {
     private static final long LOOK_MILLIS = 50;
 
-    /** For an election, or a hand-over, to end before the next member stands. */
+    /** Number of polls to wait for an election or a leadership transfer to finish before the next member becomes a candidate. */
     private static final int LOOKS_PER_TURN = 10;
 
     private final Map<String, RatisNode> members = new ConcurrentSkipListMap<>();
@@ -40,14 +40,14 @@ final class SteadyLeadership implements AutoCloseable {
         var unused = timer.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Builds the Raft member of a node that starts. */
+    /** Creates the Raft member of a starting node. */
     RatisNode member(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         RatisNode member = CalledElections.member(settings, surroundings);
         members.put(settings.nodeId(), member);
         return member;
     }
 
-    /** Waits until one of these leads, and the others follow it. */
+    /** Waits until one of the given nodes is leader and the others follow it. */
     void awaitLeaderAmong(List<String> ids) {
         await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             List<ConsensusView> views = members.values().stream()

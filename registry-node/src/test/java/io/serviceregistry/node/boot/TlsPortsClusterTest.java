@@ -50,10 +50,10 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Who gets in at the four ports of a node, in each mode that has TLS. */
+/** Tests which clients each of a node's four ports accepts, in every mode that enables TLS. */
 @ParameterizedClass
 @EnumSource(names = {"ACCEPT", "PREFER", "REQUIRED"})
-@SuppressWarnings("NullAway.Init") // set before the tests of each mode
+@SuppressWarnings("NullAway.Init") // initialized before the tests of each mode
 class TlsPortsClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String N2 = "spiffe://test/node/n2";
@@ -152,8 +152,8 @@ class TlsPortsClusterTest {
                 .map(MethodDescriptor::getFullMethodName)
                 .toList();
 
-        // The origin is the first field of every request. Another cluster is named so that nothing comes of one that is
-        // let in.
+        // The origin is the first field of every request. Uses a wrong cluster id, so that an authorized request has no
+        // effect.
         assertOnlyItsOwnName(
                 Port.PEER,
                 methods,
@@ -169,7 +169,8 @@ class TlsPortsClusterTest {
                 .map(method -> method.getFullMethodName())
                 .toList();
 
-        // The same with the envelope, which names another recipient.
+        // The Raft header is the first field of every request. Uses a wrong recipient, so that an authorized request
+        // has no effect.
         assertOnlyItsOwnName(
                 Port.RAFT,
                 methods,
@@ -261,7 +262,7 @@ class TlsPortsClusterTest {
         }
     }
 
-    /** An empty message keeps the fields that it does not know, so it can stand for any. */
+    /** Calls any method with raw request bytes. An {@code Empty} message preserves unknown fields, so it can carry any request. */
     private static void call(ManagedChannel channel, String method, byte[] request) throws IOException {
         MethodDescriptor.Marshaller<Empty> any = ProtoUtils.marshaller(Empty.getDefaultInstance());
         ClientCalls.blockingUnaryCall(

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real node runs with values that YAML 1.1 would convert. */
+/** Tests that a node uses configuration values verbatim that YAML 1.1 would convert, such as {@code 1.10} and {@code 010}. */
 class TypedConfigClusterTest {
     @Test
     void aNodeUsesItsConfigurationAsTyped(@TempDir Path directory) throws Exception {

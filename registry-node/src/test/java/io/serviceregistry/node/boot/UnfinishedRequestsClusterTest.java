@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What callers have begun to send, or sent and the node has not read, takes no more than its room. After each test the room is empty. */
-@SuppressWarnings("NullAway.Init") // set before all tests
+/** Tests the memory limit for requests that are incomplete or not yet read by the node. After each test, all memory must be released. */
+@SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
 class UnfinishedRequestsClusterTest {
     private static final int CALLS = 20;
     private static final int UNFINISHED_BYTES = 2 << 20;
@@ -40,7 +40,7 @@ class UnfinishedRequestsClusterTest {
     private static final String REFLECTION =
             "/" + ServerReflectionGrpc.getServerReflectionInfoMethod().getFullMethodName();
 
-    /** Out of reach: a frame that follows a reset is answered by another reset, and too many of these end the connection. */
+    /** A reset limit too high to reach. Each frame on a reset stream causes another reset, and too many would close the connection. */
     private static final int RESETS = 2 * TOO_MANY_PIECES;
 
     private static LimitedNode node;
@@ -190,7 +190,7 @@ class UnfinishedRequestsClusterTest {
         assertThat(wire.nextReset()).isEqualTo(Wire.ENHANCE_YOUR_CALM);
     }
 
-    /** But for less than a frame. */
+    /** Fills the node's request memory with incomplete requests, to within one frame of the limit. */
     private static void fillRoom(Wire wire, String path) throws IOException {
         long before = node.refusals(Port.GRPC, Limit.REQUEST_MEMORY);
         byte[] part = beginningOfAMessage();
@@ -215,12 +215,12 @@ class UnfinishedRequestsClusterTest {
                 .build();
     }
 
-    /** Reflection repeats it in its answer. */
+    /** Returns a gRPC reflection request. The server echoes {@code text} in its response. */
     private static MessageLite question(String text) {
         return ServerReflectionRequest.newBuilder().setListServices(text).build();
     }
 
-    /** As many whole ones as fit. */
+    /** Returns a frame payload with as many complete copies of the message as fit. */
     private static byte[] frameOf(MessageLite message) {
         byte[] one = Wire.framed(message);
         ByteBuffer frame = ByteBuffer.allocate(Wire.FRAME_BYTES - Wire.FRAME_BYTES % one.length);

@@ -21,7 +21,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody who comes to the ports of nodes on loopback by TLS, and keeps his sessions. All four ports speak HTTP/2. */
+/** A TLS client for the loopback ports of a node, all of which support HTTP/2. It caches TLS sessions for resumption. */
 final class Visitor {
     private static final int PATIENCE_MILLIS = 60_000;
     private static final int SETTINGS = 4;
@@ -46,7 +46,10 @@ final class Visitor {
         context.init(keys, roots, null);
     }
 
-    /** By TLS 1.3 a client thinks the handshake done before it is judged: only an answer says that he is in. */
+    /**
+     * Returns true if the server responds to the HTTP/2 preface. In TLS 1.3, a client's handshake completes before the server verifies its
+     * certificate, so only a response proves acceptance.
+     */
     boolean getsIn(int port, String version) throws IOException {
         try (SSLSocket socket = dial(port, version)) {
             return isGreeted(socket);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The node n2 has an empty data directory, and waits to be added to the cluster of n1. */
+/** Tests the responses of a node, n2, that has an empty data directory and is waiting to be added to the cluster of n1. */
 class WaitingNodeClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<Integer> PORTS = FreePorts.find(2);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A connection to a node on loopback, over which a test writes what no client library would: frames of HTTP/2 (RFC 9113), or text. */
+/** A loopback connection to a node for raw HTTP/2 frames (RFC 9113) or text, so that a test can send input that no client library would. */
 final class Wire implements AutoCloseable {
     static final int DATA = 0;
     static final int HEADERS = 1;
@@ -31,7 +31,7 @@ final class Wire implements AutoCloseable {
     static final int ENHANCE_YOUR_CALM = 11;
     static final int FRAME_BYTES = 16 << 10;
 
-    /** Below the time after which a node closes what has not greeted. */
+    /** Socket read timeout. Shorter than the node's default handshake timeout. */
     private static final int PATIENCE_MILLIS = 15_000;
 
     private static final int ACK = 1;
@@ -52,7 +52,7 @@ final class Wire implements AutoCloseable {
         this.in = new DataInputStream(socket.getInputStream());
     }
 
-    /** Returns when the node has taken the greeting. */
+    /** Sends the HTTP/2 preface, and returns when the node has completed the handshake. */
     Wire greet() throws IOException {
         text("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
         send(SETTINGS, 0, 0, new byte[0]);
@@ -63,13 +63,13 @@ final class Wire implements AutoCloseable {
         return this;
     }
 
-    /** Returns when the node has read all before. */
+    /** Returns when the node has read all frames sent so far. */
     void ping() throws IOException {
-        send(SETTINGS, 0, 0, new byte[0]); // answered like a ping, of which gRPC allows few
+        send(SETTINGS, 0, 0, new byte[0]); // acknowledged like a PING, which gRPC rate-limits
         next(SETTINGS);
     }
 
-    /** How much of its answer each stream takes from now on, unless it asks for more. */
+    /** Sets the initial flow control window of each stream, in bytes. */
     Wire window(int bytes) throws IOException {
         send(
                 SETTINGS,
@@ -83,7 +83,7 @@ final class Wire implements AutoCloseable {
         return this;
     }
 
-    /** Begins a POST, and returns its stream. */
+    /** Sends the headers of a POST request, and returns its stream id. */
     int begin(String path) throws IOException {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         List<String> headers = List.of(
@@ -101,7 +101,7 @@ final class Wire implements AutoCloseable {
                 "trailers");
         for (int i = 0; i < headers.size(); i++) {
             if (i % 2 == 0) {
-                block.write(0); // a literal name follows
+                block.write(0); // HPACK: a literal header name follows
             }
             block.write(headers.get(i).length());
             block.writeBytes(headers.get(i).getBytes(StandardCharsets.US_ASCII));
@@ -111,7 +111,7 @@ final class Wire implements AutoCloseable {
         return lastStream;
     }
 
-    /** A message as gRPC sends it. */
+    /** Returns the message with gRPC's length prefix. */
     static byte[] framed(MessageLite message) {
         byte[] bytes = message.toByteArray();
         return ByteBuffer.allocate(5 + bytes.length)
@@ -148,7 +148,7 @@ final class Wire implements AutoCloseable {
         return next(GOAWAY).getInt(4);
     }
 
-    /** The payload of the next frame of this type; pings before it are answered. */
+    /** Returns the payload of the next frame of the given type. Skips other frames, and acknowledges pings. */
     ByteBuffer next(int wanted) throws IOException {
         while (true) {
             int head = in.readInt();
@@ -164,7 +164,7 @@ final class Wire implements AutoCloseable {
         }
     }
 
-    /** An answer of HTTP/1. */
+    /** Reads an HTTP/1.1 response, and returns its headers and body. */
     String answer() throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
@@ -177,13 +177,13 @@ final class Wire implements AutoCloseable {
                         : awaitClose());
     }
 
-    /** All that comes until the node closes the connection. Fails if it does not. */
+    /** Returns all bytes received until the node closes the connection. Throws if the read times out first. */
     String awaitClose() throws IOException {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         try {
             in.transferTo(said);
         } catch (SocketException reset) {
-            // closed with bytes unread
+            // The node reset the connection, because it closed it with unread input.
         }
         return said.toString(StandardCharsets.ISO_8859_1);
     }

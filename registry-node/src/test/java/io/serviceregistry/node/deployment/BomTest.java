@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The BOM has no parent, so it repeats a version of the build. */
+/** Tests that the BOM's protobuf version matches the build's. The BOM has no parent POM, so it must repeat the version. */
 class BomTest {
 
     @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which lanes {@code .ci/run} starts, tested with lanes that only advance a fake clock. */
+/** Tests which CI lanes (groups of tests) {@code .ci/run} starts, with fake lanes that only advance a fake clock. */
 @EnabledOnOs(OS.LINUX)
 class CiScheduleTest {
     private static final String LANES = """
@@ -91,7 +91,7 @@ class CiScheduleTest {
     @Test
     void theNumberOfOptionalLanesFollowsTheSpeedOfTheMachine() throws Exception {
         assertThat(run("PERCENT=50 bash .ci/run").lanes()).hasSize(5);
-        // 600 s remain, and a lane would take 600 s and the margin.
+        // 600 s remain, but an optional lane would need 600 s plus the safety margin.
         assertThat(run("PERCENT=125 bash .ci/run").lanes()).containsExactly("first", "second");
 
         Run halfSpeed = run("PERCENT=200 bash .ci/run");

@@ -19,7 +19,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** The containers of docker-compose.yml are the nodes of the configurations that they are given. */
+/** Tests that the containers in docker-compose.yml match the node configurations that they mount. */
 class ComposeFileTest {
     private final Map<String, Object> compose = read("docker-compose.yml");
     private final Map<String, Object> secure = read("cluster-config/docker/compose-secure.yml");
@@ -73,7 +73,7 @@ class ComposeFileTest {
                         .toList());
     }
 
-    /** Compose builds in parallel, and two builds of one name at a time fail where images are kept by containerd. */
+    /** Compose builds in parallel, and concurrent builds of the same image name fail with the containerd image store. */
     @Test
     void oneServiceBuildsEachImageForAll() {
         Map<String, List<Boolean>> builds = new HashMap<>();
@@ -124,7 +124,7 @@ class ComposeFileTest {
         assertThat(Deployment.text(".dockerignore").lines()).contains(".secrets");
     }
 
-    /** Prometheus cannot lay one file over another. */
+    /** Prometheus cannot merge configuration files, so the secure file is a full copy that must stay in sync. */
     @Test
     void theSecurePrometheusDiffersInTlsAndItsTokenAlone() {
         String plain = Deployment.text("cluster-config/prometheus/prometheus-compose.yml");
@@ -134,7 +134,7 @@ class ComposeFileTest {
                 .isEqualTo(plain.replaceAll("(?m)^#.*\n", "").replace("http://", "https://"));
     }
 
-    /** Not by Jackson, which does not read merge keys. */
+    /** Parses a YAML file with SnakeYAML, because Jackson does not support merge keys. */
     private static Map<String, Object> read(String file) {
         return new Yaml(new SafeConstructor(new LoaderOptions())).load(Deployment.text(file));
     }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The files that nodes are deployed with, as they are in the checkout. */
+/** Reads the deployment files in the repository. */
 final class Deployment {
     private static final Path CHECKOUT = Path.of("..");
 
@@ -34,12 +34,12 @@ final class Deployment {
         }
     }
 
-    /** The configuration that a node gets which is told by its environment which one it is. */
+    /** Parses a configuration for the node whose id is set by the environment variable {@code REGISTRY_NODE_ID}. */
     static NodeConfig config(String yaml, String nodeId) {
         return NodeConfigLoader.parse(yaml, Map.of("REGISTRY_NODE_ID", nodeId));
     }
 
-    /** The files that a node reads, which must be closed and require TLS: certificate, key, roots, operators. */
+    /** Asserts that the node requires TLS and enforces access control. Returns its certificate, key, CA and operators files. */
     static List<Path> secretsOfClosed(NodeConfig node) {
         assertThat(node.tls().mode()).isEqualTo(TlsMode.REQUIRED);
         assertThat(node.auth().closed()).isTrue();
@@ -52,7 +52,7 @@ final class Deployment {
                 .toList();
     }
 
-    /** The longest that a node takes to stop: each of the three steps may end a second late. */
+    /** Returns the maximum duration of a node's shutdown. Each of the three steps may overrun its timeout by one second. */
     static Duration longestStop(StopConfig stop) {
         return stop.drain().plus(stop.leadership()).plus(stop.close()).plusSeconds(3);
     }

@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The manifests for Kubernetes hold together, and with the configuration of the nodes that they carry. */
+/** Tests that the Kubernetes manifests are consistent with each other and with the node configuration that they contain. */
 class KubernetesManifestsTest {
     private static final Map<String, Class<? extends HasMetadata>> KINDS = Map.of(
             "v1/Namespace", Namespace.class,
@@ -139,7 +139,8 @@ class KubernetesManifestsTest {
         assertThat(set.getSpec().getVolumeClaimTemplates())
                 .extracting(claim -> claim.getMetadata().getName())
                 .containsExactly("data");
-        // The directory of the volume belongs to root: a node could not close it to others.
+        // The data directory must be a subdirectory: root owns the mount point, so the node could not restrict its
+        // permissions.
         assertThat(nodes.get(0).node().dataDir().getParent()).isEqualTo(mounts.get("data"));
         assertThat(nodes.get(0).node().bindHost()).isEqualTo("0.0.0.0");
     }
@@ -151,7 +152,9 @@ class KubernetesManifestsTest {
                         Deployment.longestStop(nodes.get(0).stop()).plus(servesOn()));
     }
 
-    /** Endpoints are taken out while the pod is already told to stop: who is still sent here must find it serving. */
+    /**
+     * Kubernetes removes endpoints concurrently with stopping the pod, so the node must keep serving clients that are still routed to it.
+     */
     @Test
     void aNodeServesOnUntilCallersHaveHeardThatItGoes() {
         assertThat(servesOn()).isGreaterThanOrEqualTo(Duration.ofSeconds(5));
@@ -163,7 +166,7 @@ class KubernetesManifestsTest {
         return Duration.ofSeconds(Long.parseLong(command.get(1)));
     }
 
-    /** ReadWriteOncePod is for CSI drivers alone: local volumes would never be bound. */
+    /** Only CSI drivers support ReadWriteOncePod, so a claim with that mode would never bind to a local volume. */
     @Test
     void anyKindOfVolumeWillDo() {
         assertThat(set.getSpec().getVolumeClaimTemplates())
@@ -266,7 +269,7 @@ class KubernetesManifestsTest {
                         .containsExactly(id + " node.pem", id + " node.key", id + " ca.pem", "operators operators"));
     }
 
-    /** With the variables as the kubelet expands them: each by those before it. */
+    /** Returns a node's configuration with the secure overlay, with environment variables expanded as the kubelet expands them. */
     private NodeConfig secureNode(String id) {
         List<EnvVar> variables = securePod().getContainers().get(0).getEnv();
         assertThat(variables).startsWith(variable("REGISTRY_NODE_ID"));
@@ -329,7 +332,7 @@ class KubernetesManifestsTest {
         return manifests;
     }
 
-    /** Kubernetes' model keeps what it does not know, aside. Here that is a slip of the pen. */
+    /** Makes unknown fields an error, to detect typos. The Kubernetes model classes would otherwise accept them silently. */
     private static final class NoCatchAll extends JacksonAnnotationIntrospector {
         private static final long serialVersionUID = 1;
 

@@ -13,10 +13,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code bin/registry-node} and {@code bin/class-archive} in an installation whose only jar is empty. */
+/** Tests {@code bin/registry-node} and {@code bin/class-archive} in a fake installation whose only jar is empty. */
 @EnabledOnOs(OS.LINUX)
 class LauncherTest {
-    /** Its java prints its arguments or writes an archive. Its sleep returns at once, so background work is not delayed. */
+    /**
+     * A script that creates the fake installation. Its {@code java} prints its arguments or writes an archive, and its {@code sleep}
+     * returns immediately, so that background work is not delayed.
+     */
     private static final String INSTALLATION = """
         cp -r "$BIN" bin
         mkdir -p lib/node jdk/bin
@@ -34,7 +37,7 @@ class LauncherTest {
         """;
 
     private static final String USES_ARCHIVE = "-XX:SharedArchiveFile=";
-    /** Starts a node, and waits for its background work too, which inherits the extra descriptor of the pipe. */
+    /** A command that starts a node and also waits for its background work, which inherits the pipe as descriptor 3. */
     private static final String START = "bin/registry-node 3>&1 | cat";
 
     private final Path root;

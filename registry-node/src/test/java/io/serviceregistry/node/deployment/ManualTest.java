@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The manual as its readers click through it. */
+/** Tests that the documentation has no broken relative links or anchors. */
 class ManualTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
@@ -52,7 +52,7 @@ class ManualTest {
         return Files.exists(to) && (hash < 0 || anchors(to).contains(target.substring(hash + 1)));
     }
 
-    /** As Git hosts make them of headings: lower case, without marks, a dash for each space. */
+    /** Returns a page's heading anchors as Git hosts generate them: lower case, without punctuation, and a dash for each space. */
     private static Set<String> anchors(Path page) {
         String text = BLOCK.matcher(
                         Deployment.text(Deployment.file("").relativize(page).toString()))

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scripts of the packages, in a folder that stands for the machine, with a systemctl that only says what it is asked. */
+/** Tests the build and Debian maintainer scripts of the packages, in a fake root directory with a systemctl that prints its arguments. */
 @EnabledOnOs(OS.LINUX)
 class PackagesTest {
     private static final String MACHINE = """

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The bill of materials against the jars of the node. In this lane, as they are there only after packaging. */
+/** Checks the software bill of materials against the node's jars. Runs with the cluster tests, because the jars must be packaged first. */
 @EnabledOnOs(OS.LINUX)
 class SbomClusterTest {
     private static final Path LIB = Path.of("target/dist/lib");
@@ -59,7 +59,7 @@ class SbomClusterTest {
         });
     }
 
-    /** Fails after an upgrade of such a jar, until sbom-shaded.txt has its new content. */
+    /** Fails after a jar with shaded dependencies is upgraded, until sbom-shaded.txt lists its new content. */
     @Test
     void whatAJarShowsOfItsInsideIsNamed() {
         assertThat(BY_JAR.keySet()).allSatisfy(jar -> {

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Clients in any language can be generated from the files of a clone, with nothing but the compiler's own beside them. */
+/** Tests that clients can be generated from the .proto files in the repository, with only protoc's well-known types in addition. */
 class SchemaFilesTest {
     private static final Path SOURCES = Path.of("../registry-proto/src");
     private static final Path OURS = SOURCES.resolve("main/proto");
@@ -46,7 +46,7 @@ class SchemaFilesTest {
         assertThat(read).contains("google/api/annotations.proto", "google/api/http.proto");
     }
 
-    /** Those that the build takes from the library of the same version. */
+    /** The vendored .proto files must equal those in the library that the build uses. */
     @Test
     void filesOfOthersAreAsTheyWereMade() throws Exception {
         for (String name : List.of("google/api/annotations.proto", "google/api/http.proto")) {

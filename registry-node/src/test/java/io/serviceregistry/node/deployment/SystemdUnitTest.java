@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The unit of a node knows the program that it starts. */
+/** Tests that the systemd units match the programs that they start. */
 class SystemdUnitTest {
     private final String unit = Deployment.text("cluster-config/systemd/service-registry@.service");
 
@@ -64,7 +64,7 @@ class SystemdUnitTest {
                 .contains("\nRuntimeDirectory=service-registry-agent\n", "--state-file %t/service-registry-agent/");
     }
 
-    /** The same file for every release of Java, this one included. */
+    /** One example file serves all Java releases, so its options must work on the current JVM. */
     @Test
     void javaStartsWithTheOptionsOfTheExample() throws Exception {
         String options = Deployment.text("cluster-config/systemd/node.env")
@@ -81,7 +81,7 @@ class SystemdUnitTest {
         assertThat(process.waitFor()).as(said).isZero();
     }
 
-    /** Of a file that is the same on all machines, by what the unit adds. */
+    /** Returns an example configuration with the unit's environment variables applied for instance n2. */
     private NodeConfig config() {
         String environment = value("Environment").replace("%S", "/var/lib").replace("%i", "n2");
         return NodeConfigLoader.load(

@@ -12,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The last words of a node, and that it ends whether or not it gets them out. */
+/** Tests the report of a fatal error, and that the process halts even if reporting blocks or fails. */
 class HaltingFaultHandlerTest {
     private final LinkedBlockingQueue<Integer> halts = new LinkedBlockingQueue<>();
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
@@ -50,7 +50,7 @@ class HaltingFaultHandlerTest {
             @Override
             public void write(int octet) {
                 try {
-                    never.await(); // a terminal that is held, a full pipe
+                    never.await(); // like a paused terminal or a full pipe
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 }
@@ -83,7 +83,7 @@ class HaltingFaultHandlerTest {
                 .isEqualTo("cannot write: java.lang.RuntimeException: java.lang.IllegalStateException: full");
     }
 
-    /** One that only the thread with the fault ends: a real halt does not return, and here a second one would be counted. */
+    /** Returns a handler whose fallback thread never fires. The fake halt returns, so the fallback would be recorded as a second halt. */
     private HaltingFaultHandler handler(OutputStream standardError) {
         return handler(Duration.ofDays(1), standardError);
     }

@@ -18,13 +18,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The files for Prometheus and Grafana speak of metrics that there are. */
+/** Tests that the Prometheus and Grafana files are valid and refer only to existing metrics. */
 class MonitoringFilesTest {
     private static final Path FILES = Path.of("../cluster-config");
     private static final Path PROMETHEUS = FILES.resolve("prometheus");
     private static final Path GRAFANA = FILES.resolve("grafana");
 
-    /** What is no name of a metric in an expression: texts, labels, and who is asked to look at which labels. */
+    /** Matches the parts of a PromQL expression that contain no metric names: strings, label matchers, ranges and grouping clauses. */
     private static final Pattern NO_NAMES = Pattern.compile(
             "\"[^\"]*\"|\\{[^}]*}|\\[[^]]*]|\\b(?:by|on|group_right|group_left|without|ignoring) *\\([^)]*\\)");
 
@@ -133,7 +133,7 @@ class MonitoringFilesTest {
         return nodes.stream().map(JsonNode::asText).toList();
     }
 
-    /** The names of all metrics in expressions. */
+    /** Returns the names of all metrics in the PromQL expressions. */
     private static Set<String> names(List<String> expressions) {
         Set<String> names = new TreeSet<>();
         for (String expression : expressions) {
@@ -146,9 +146,9 @@ class MonitoringFilesTest {
         return names;
     }
 
-    /** Every name that Prometheus may know of a node: ours, and those of its process. */
+    /** Returns every metric name that Prometheus can have for a node, including JVM and process metrics. */
     private static Set<String> exposed() {
-        // Prometheus adds the first; the second is there once garbage was collected.
+        // Prometheus adds "up" itself, and the GC metric exists only after the first collection.
         List<String> names = new ArrayList<>(List.of("up", "jvm_gc_pause_seconds_sum"));
         for (Metric metric : Metric.values()) {
             if (metric.kind() == Metric.Kind.TIMER) {

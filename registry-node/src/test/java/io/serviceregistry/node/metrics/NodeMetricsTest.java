@@ -36,7 +36,7 @@ class NodeMetricsTest {
         metrics.gauge(Metric.RAFT_ROLE, () -> 1, "role", "leader");
         assertThat(scrape().sum("registry_raft_term")).isEqualTo(3);
         term.set(4);
-        System.gc(); // whatever is bound stays
+        System.gc(); // registered gauges must survive a garbage collection
         assertThat(scrape().sum("registry_raft_term")).isEqualTo(4);
         assertThat(scrape().sum("registry_raft_role", "role", "leader")).isEqualTo(1);
         assertThat(scrape().sum("registry_raft_role", "role", "follower")).isZero();

@@ -8,11 +8,11 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prometheus' own judge of what is written for it. */
+/** Runs {@code promtool}, which validates Prometheus configuration, rules and metrics. */
 public final class Promtool {
     private Promtool() {}
 
-    /** Skips what follows where it is not there. */
+    /** Skips the rest of the test if promtool is not installed. */
     public static void requireInstalled() throws InterruptedException {
         boolean installed;
         try {
@@ -24,13 +24,13 @@ public final class Promtool {
         assumeTrue(installed, "SKIPPED: promtool is not installed (Debian: apt-get install prometheus)");
     }
 
-    /** What it finds fault with; nothing when it is content. */
+    /** Runs promtool. Returns its output if it fails, or an empty string if it succeeds. */
     public static String faults(String input, String... arguments) throws IOException, InterruptedException {
         Ended ended = ended(input, arguments);
         return ended.code() == 0 ? "" : ended.said();
     }
 
-    /** What it says when it is content. */
+    /** Runs promtool and returns its output. Fails the test if the exit code is not 0. */
     public static String run(String input, String... arguments) throws IOException, InterruptedException {
         Ended ended = ended(input, arguments);
         if (ended.code() != 0) {

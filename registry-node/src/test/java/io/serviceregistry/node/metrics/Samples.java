@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The samples of an exposition, parsed: a line that is none fails. */
+/** The parsed samples of a metrics scrape. Parsing fails on a line that is neither a sample nor a comment. */
 public final class Samples {
     private static final Pattern SAMPLE =
             Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\\{(.*)})? (\\S+)(?: # \\{.*)?");
@@ -49,12 +49,12 @@ public final class Samples {
         return labels;
     }
 
-    /** The names of all samples, those of timers with their endings. */
+    /** Returns the names of all samples, including histogram suffixes such as {@code _count}. */
     public Set<String> names() {
         return values.keySet().stream().map(Key::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The sum over all samples of a name that have these labels: names and values by turns. */
+    /** Returns the sum of all samples with the given name and labels. {@code labels} are alternating names and values. */
     public double sum(String name, String... labels) {
         Map<String, String> wanted = new TreeMap<>();
         for (int i = 0; i < labels.length; i += 2) {
@@ -67,7 +67,7 @@ public final class Samples {
                 .sum();
     }
 
-    /** Every value of a label, whatever the sample. */
+    /** Returns all label values of all samples. */
     public Set<String> labelValues() {
         return values.keySet().stream()
                 .flatMap(key -> key.labels().values().stream())
