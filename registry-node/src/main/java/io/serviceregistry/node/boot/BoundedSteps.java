@@ -66,9 +66,9 @@ final class BoundedSteps {
                 } catch (TimeoutException e) {
                     tellWhere(step, takes.get());
                     return Optional.of(
-                            step.what() + " did not end within " + step.bound().toMillis() + " ms");
+                            step.what() + " timed out after " + step.bound().toMillis() + " ms");
                 } catch (ExecutionException e) {
-                    LOG.warn("Trouble while {}", step.what(), e.getCause());
+                    LOG.warn("Error while {}", step.what(), e.getCause());
                 }
             }
             return Optional.empty();
@@ -84,7 +84,7 @@ final class BoundedSteps {
             for (StackTraceElement frame : thread.getStackTrace()) {
                 where.append("\n\tat ").append(frame);
             }
-            LOG.warn("{} hangs:{}", step.what(), where);
+            LOG.warn("Timed out while {}:{}", step.what(), where);
         }
     }
 }

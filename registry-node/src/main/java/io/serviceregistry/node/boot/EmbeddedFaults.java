@@ -18,7 +18,7 @@ final class EmbeddedFaults implements FaultHandler {
     @Override
     public void onFault(FaultKind kind, String what, @Nullable Throwable cause) {
         if (first.complete(FaultReport.line(what, cause))) {
-            LOG.error("Fault {}, the embedded registry stops: {}", kind, what, cause);
+            LOG.error("Stopping the embedded registry after a fatal error ({}): {}", kind, what, cause);
         }
     }
 

@@ -95,7 +95,7 @@ public final class EmbeddedRegistry implements AutoCloseable {
                 }
             }
         }
-        throw new IllegalStateException("the embedded registry cannot start: " + last, last);
+        throw new IllegalStateException("failed to start the embedded registry: " + last, last);
     }
 
     private static EmbeddedRegistry startOnce(Path directory, @Nullable Path temporary) throws StartException {
@@ -182,7 +182,7 @@ public final class EmbeddedRegistry implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            LOG.warn("The temporary directory {} was not deleted", directory, e);
+            LOG.warn("Failed to delete the temporary directory {}", directory, e);
         }
     }
 }

@@ -30,7 +30,7 @@ final class GuardedScheduler extends ScheduledThreadPoolExecutor {
         Throwable failure = thrown != null ? thrown : failureOf(task);
         // During shutdown, it is normal that a task fails to schedule its successor.
         if (failure != null && !(isShutdown() && failure instanceof RejectedExecutionException)) {
-            faults.onFault(FaultKind.BROKEN_INVARIANT, "a task of thread " + name + " has failed", failure);
+            faults.onFault(FaultKind.BROKEN_INVARIANT, "a task failed on thread " + name, failure);
         }
     }
 

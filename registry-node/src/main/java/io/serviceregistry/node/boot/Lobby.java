@@ -115,7 +115,7 @@ final class Lobby {
         LOG.info(
                 "Node {} has {} the cluster",
                 config.node().id(),
-                membership.phase() == Phase.JOINED ? "joined" : "founded");
+                membership.phase() == Phase.JOINED ? "joined" : "bootstrapped");
     }
 
     /** Frees the peer port. Call this as late as possible, because the other bootstrap nodes may still need to reach this node. */
@@ -178,14 +178,14 @@ final class Lobby {
 
     private static String reasonOf(Founding.Decision decision) {
         return decision instanceof Founding.Outsider outsider
-                ? "the data directory is empty and " + outsider.reason() + ": it waits to be added"
+                ? "the data directory is empty and " + outsider.reason() + "; waiting to be added"
                 : ((Founding.Wait) decision).reason();
     }
 
     private void say(String now, boolean forOperators) {
         if (!now.equals(reason)) {
             LOG.atLevel(forOperators ? Level.WARN : Level.INFO)
-                    .log("Node {} does not take part yet: {}", config.node().id(), now);
+                    .log("Node {} is not a cluster member yet: {}", config.node().id(), now);
         }
         reason = now;
     }
@@ -226,7 +226,7 @@ final class Lobby {
         if (own.id().equals(own.configuredId())
                 && own.isConfiguredOrRecovered(clusterId)
                 && !membership.standing().record().isRestored()) {
-            LOG.info("Cluster {} was recovered as {}; starting again with that id", own.id(), clusterId);
+            LOG.info("Cluster {} was recovered as {}; restarting with that id", own.id(), clusterId);
             throw new RecoveredClusterException(clusterId);
         }
     }

@@ -49,7 +49,7 @@ public final class Main {
         } catch (InvalidPathException e) {
             end(
                     ExitCode.USAGE,
-                    e.getInput() + ": no file can have that name (for umlauts start Java with LC_ALL=C.UTF-8)");
+                    e.getInput() + ": invalid file name (for non-ASCII names, start Java with LC_ALL=C.UTF-8)");
         }
     }
 
@@ -95,7 +95,7 @@ public final class Main {
         Optional<String> left = started.isDone() ? started.join().stop() : Optional.empty();
         left.ifPresent(hanging -> faults.onFault(
                 FaultKind.STOP_TIMEOUT,
-                "the node does not stop: " + hanging + " (what was acknowledged is on the disk)",
+                "graceful shutdown failed: " + hanging + " (acknowledged writes are on disk)",
                 null));
         // The JVM would otherwise exit with 128 plus the signal number, as if it had been killed.
         Runtime.getRuntime().halt(ExitCode.OK.number());

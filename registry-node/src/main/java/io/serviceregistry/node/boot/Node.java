@@ -365,7 +365,7 @@ public final class Node {
                     .start(removal.membership(), Objects.requireNonNull(metrics), threads.scheduledBackups());
         }
         LOG.info(
-                "Node {} of cluster {} listens: clients {}, HTTP {}, nodes {}, Raft {}",
+                "Node {} of cluster {} is listening: gRPC {}, HTTP {}, peer {}, Raft {}",
                 config.node().id(),
                 config.cluster().id(),
                 config.self().grpc(),
@@ -434,7 +434,7 @@ public final class Node {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
-            faults.onFault(FaultKind.BROKEN_INVARIANT, "the thread that proposes has failed", e);
+            faults.onFault(FaultKind.BROKEN_INVARIANT, "the proposer thread failed", e);
         }
     }
 

@@ -41,7 +41,7 @@ final class NodeStart {
         Tls tls = new Tls(config, new SystemClock());
         if (tls.status().plaintextBeyondLoopback()) {
             LOG.warn(
-                    "tls.mode is {}: this node takes plaintext beyond loopback, and whoever reaches its ports can read and change everything",
+                    "tls.mode is {}: this node accepts plaintext on a non-loopback address, so anyone who can" + " reach its ports can read and modify all data",
                     tls.mode().word());
         }
         DataDirectory directory = DataDirectory.open(
@@ -71,7 +71,7 @@ final class NodeStart {
             Thread.currentThread().interrupt();
             abandon(node, directory);
             throw new StartException(
-                    ExitCode.START_FAILED, "the node was stopped before it had a part in the cluster", e);
+                    ExitCode.START_FAILED, "the node was stopped before it joined the cluster", e);
         } catch (StartException e) {
             abandon(node, directory);
             throw e;
@@ -92,8 +92,8 @@ final class NodeStart {
         if (membership.phase() == Phase.REMOVED) {
             throw new StartException(
                     ExitCode.REMOVED,
-                    "node.data-dir: " + config.node().dataDir() + " is of a node that was removed from the cluster"
-                            + " (to add it again, empty the directory, start it, and ask for it by registryctl members add "
+                    "node.data-dir: " + config.node().dataDir() + " belongs to a node that was removed from the cluster"
+                            + " (to add it again, empty the directory, start the node, and run registryctl members add "
                             + config.node().id() + ')');
         }
         return membership;

@@ -48,10 +48,10 @@ final class NodeStop {
      * @return a message that names the step that timed out, or empty if none did
      */
     Optional<String> run(BoundedSteps.Body close) throws InterruptedException {
-        LOG.info("Node {} stops", nodeId);
+        LOG.info("Stopping node {}", nodeId);
         return new BoundedSteps(nodeId + "-stop")
-                .then("ending the calls under way", bounds.drain().plus(PARTING).plus(SLACK), this::drain)
-                .then("handing leadership over", bounds.leadership().plus(SLACK), this::handOverLeadership)
+                .then("draining requests", bounds.drain().plus(PARTING).plus(SLACK), this::drain)
+                .then("transferring leadership", bounds.leadership().plus(SLACK), this::handOverLeadership)
                 .then("closing", bounds.close().plus(SLACK), close)
                 .run();
     }
@@ -79,6 +79,6 @@ final class NodeStop {
                 .completeOnTimeout(false, bound.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         // If the transfer fails, the other nodes elect a leader after their election timeout.
-        LOG.info("Leadership {}", moved ? "was handed over" : "was not taken over in time");
+        LOG.info("Leadership transfer {}", moved ? "succeeded" : "failed or timed out");
     }
 }

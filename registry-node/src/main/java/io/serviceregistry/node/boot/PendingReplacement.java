@@ -58,7 +58,7 @@ record PendingReplacement(
         try {
             membership.finishReplacement();
         } catch (IOException e) {
-            LOG.warn("Failed to record the end of this node's replacement: {}", e.toString());
+            LOG.warn("Failed to record that the replacement of this node is complete: {}", e.toString());
         }
     }
 }

@@ -27,9 +27,9 @@ final class UncaughtExceptions implements Thread.UncaughtExceptionHandler {
     @Override
     public void uncaughtException(Thread thread, Throwable failure) {
         if (stopping) {
-            LOG.warn("Thread {} died while the node stops", thread.getName(), failure);
+            LOG.warn("Uncaught exception in thread {} during shutdown", thread.getName(), failure);
         } else {
-            faults.onFault(FaultKind.BROKEN_INVARIANT, "thread " + thread.getName() + " has died", failure);
+            faults.onFault(FaultKind.BROKEN_INVARIANT, "uncaught exception in thread " + thread.getName(), failure);
         }
     }
 }

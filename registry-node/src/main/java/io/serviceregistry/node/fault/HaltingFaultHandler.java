@@ -59,10 +59,10 @@ public final class HaltingFaultHandler implements FaultHandler {
         }
         begun.countDown();
         try {
-            String line = FaultReport.line(what, cause) + "; the node ends with exit code " + code;
+            String line = FaultReport.line(what, cause) + "; terminating with exit code " + code;
             say(line);
             // Only a bug needs a stack trace. For the other kinds, the line has all the details.
-            LOG.error("Fault: {}", line, kind == FaultKind.BROKEN_INVARIANT ? cause : null);
+            LOG.error("Fatal error: {}", line, kind == FaultKind.BROKEN_INVARIANT ? cause : null);
         } finally {
             halt.accept(code);
         }
@@ -74,7 +74,7 @@ public final class HaltingFaultHandler implements FaultHandler {
             standardError.flush();
         } catch (IOException e) {
             // Standard error is closed, but the error is still logged.
-            LOG.debug("Standard error cannot be written", e);
+            LOG.debug("Failed to write to standard error", e);
         }
     }
 

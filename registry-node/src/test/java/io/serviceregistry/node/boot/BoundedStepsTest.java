@@ -45,7 +45,7 @@ class BoundedStepsTest {
                         .then("closing", Duration.ofMillis(50), never::await)
                         .then("three", LONG, () -> taken.add("three"))
                         .run())
-                .contains("closing did not end within 50 ms");
+                .contains("closing timed out after 50 ms");
         assertThat(taken).containsExactly("one");
     }
 }

@@ -39,7 +39,7 @@ class FailStopClusterTest {
 
     @Test
     void aThreadThatDies() throws Exception {
-        assertFault(run(Fault.A_THREAD_DIES), ExitCode.FAULT, "thread planted has died", "IllegalStateException: boom");
+        assertFault(run(Fault.A_THREAD_DIES), ExitCode.FAULT, "uncaught exception in thread planted", "IllegalStateException: boom");
     }
 
     @Test
@@ -51,7 +51,7 @@ class FailStopClusterTest {
     void aThreadThatDiesWhileTheLogIsStuck() throws Exception {
         Process process = nodes().command(PlantedFault.class, Fault.THE_LOG_IS_STUCK.name(), config().toString())
                 .start(); // standard output is a pipe that is never read
-        assertFault(nodes().end(process), ExitCode.FAULT, "has died", "IllegalStateException: boom");
+        assertFault(nodes().end(process), ExitCode.FAULT, "uncaught exception in thread", "IllegalStateException: boom");
     }
 
     @Test
@@ -69,7 +69,7 @@ class FailStopClusterTest {
         Process process = start(Fault.THE_LOG_WRITER_HANGS);
         nodes().awaitListening(process);
         process.destroy();
-        assertFault(nodes().end(process), ExitCode.STOP_TIMEOUT, "does not stop", "closing did not end within");
+        assertFault(nodes().end(process), ExitCode.STOP_TIMEOUT, "graceful shutdown failed", "closing timed out after");
     }
 
     @Test
@@ -94,7 +94,7 @@ class FailStopClusterTest {
                 .singleElement()
                 .asString()
                 .contains(words)
-                .endsWith("; the node ends with exit code " + code.number());
+                .endsWith("; terminating with exit code " + code.number());
         assertThat(ended.exitCode()).isEqualTo(code.number());
     }
 

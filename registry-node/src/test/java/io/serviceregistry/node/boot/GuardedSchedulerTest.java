@@ -30,7 +30,7 @@ class GuardedSchedulerTest {
                 }),
                 null);
         assertThat(faults)
-                .containsExactly("BROKEN_INVARIANT: a task of thread n1-timer has failed:"
+                .containsExactly("BROKEN_INVARIANT: a task failed on thread n1-timer:"
                         + " java.lang.IllegalStateException: boom");
     }
 

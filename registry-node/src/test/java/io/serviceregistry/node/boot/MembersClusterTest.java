@@ -57,7 +57,7 @@ class MembersClusterTest {
         nodes.startAside(wiped);
         NodesHttp http = new NodesHttp(nodes);
         soon(() -> assertThat(http.send("GET", wiped, "/readyz", "").body())
-                .contains("was founded with another data directory of " + wiped + ": it waits to be added")
+                .contains("was founded with another data directory of " + wiped + "; waiting to be added")
                 .contains("run registryctl members replace " + wiped));
         register(other); // the two remaining nodes are a majority
 

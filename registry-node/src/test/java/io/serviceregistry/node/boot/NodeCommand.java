@@ -61,7 +61,7 @@ record NodeCommand(Path directory) {
     void awaitListening(Process node) {
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             assertThat(node.isAlive()).isTrue();
-            assertThat(output()).content().contains("listens");
+            assertThat(output()).content().contains("is listening");
         });
     }
 

@@ -51,7 +51,7 @@ class PlaintextWarningTest {
         assertThat(warningsAtTheStart(mode, host))
                 .singleElement()
                 .asString()
-                .startsWith("tls.mode is " + mode.word() + ": this node takes plaintext beyond loopback");
+                .startsWith("tls.mode is " + mode.word() + ": this node accepts plaintext on a non-loopback address");
     }
 
     @ParameterizedTest

@@ -46,7 +46,7 @@ class WaitingNodeClusterTest {
         await().atMost(PATIENCE)
                 .ignoreExceptions()
                 .untilAsserted(() ->
-                        assertThat(http.send("GET", "n2", "/readyz", "").body()).contains("waits to be added"));
+                        assertThat(http.send("GET", "n2", "/readyz", "").body()).contains("waiting to be added"));
     }
 
     @AfterAll
@@ -68,7 +68,7 @@ class WaitingNodeClusterTest {
         HttpResponse<String> response = http.send(method, "n2", path, "");
 
         assertThat(response.statusCode()).isEqualTo(503);
-        assertThat(response.body()).contains("NOT_READY", "waits to be added");
+        assertThat(response.body()).contains("NOT_READY", "waiting to be added");
     }
 
     @Test
@@ -92,7 +92,7 @@ class WaitingNodeClusterTest {
     void grpcCallsAreUnavailableWithTheReason() {
         assertThatThrownBy(() -> nodes.admin("n2").status(StatusRequest.getDefaultInstance()))
                 .hasMessageStartingWith("UNAVAILABLE: NOT_READY: ")
-                .hasMessageContaining("waits to be added");
+                .hasMessageContaining("waiting to be added");
     }
 
     @Test

@@ -27,7 +27,7 @@ class HaltingFaultHandlerTest {
         assertThat(errors.toString(StandardCharsets.UTF_8))
                 .isEqualTo("registry-node: the Raft log cannot be written:"
                         + " java.lang.IllegalStateException: flush failed:"
-                        + " java.lang.RuntimeException: No space left on device; the node ends with exit code 72"
+                        + " java.lang.RuntimeException: No space left on device; terminating with exit code 72"
                         + System.lineSeparator());
         assertThat(halts).containsExactly(72);
     }
