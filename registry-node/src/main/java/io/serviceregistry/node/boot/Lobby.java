@@ -185,7 +185,10 @@ final class Lobby {
     private void say(String now, boolean forOperators) {
         if (!now.equals(reason)) {
             LOG.atLevel(forOperators ? Level.WARN : Level.INFO)
-                    .log("Node {} is not a cluster member yet: {}", config.node().id(), now);
+                    .log(
+                            "Node {} is not a cluster member yet: {}",
+                            config.node().id(),
+                            now);
         }
         reason = now;
     }

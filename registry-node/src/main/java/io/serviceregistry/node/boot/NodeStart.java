@@ -41,7 +41,8 @@ final class NodeStart {
         Tls tls = new Tls(config, new SystemClock());
         if (tls.status().plaintextBeyondLoopback()) {
             LOG.warn(
-                    "tls.mode is {}: this node accepts plaintext on a non-loopback address, so anyone who can" + " reach its ports can read and modify all data",
+                    "tls.mode is {}: this node accepts plaintext on a non-loopback address, so anyone who can"
+                            + " reach its ports can read and modify all data",
                     tls.mode().word());
         }
         DataDirectory directory = DataDirectory.open(
@@ -70,8 +71,7 @@ final class NodeStart {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             abandon(node, directory);
-            throw new StartException(
-                    ExitCode.START_FAILED, "the node was stopped before it joined the cluster", e);
+            throw new StartException(ExitCode.START_FAILED, "the node was stopped before it joined the cluster", e);
         } catch (StartException e) {
             abandon(node, directory);
             throw e;

@@ -24,18 +24,18 @@ public enum Metric {
     SERVICES_HELD("registry.services.held", Kind.GAUGE, "Services in self-preservation"),
 
     AGREED_INDEX(
-            "registry.agreement.agreed.index", Kind.GAUGE, "Last log index at which the state passed the consistency check"),
-    COMPARED_INDEX("registry.agreement.compared.index", Kind.GAUGE, "Last log index at which state digests were compared"),
+            "registry.agreement.agreed.index",
+            Kind.GAUGE,
+            "Last log index at which the state passed the consistency check"),
+    COMPARED_INDEX(
+            "registry.agreement.compared.index", Kind.GAUGE, "Last log index at which state digests were compared"),
     DIVERGED("registry.agreement.diverged", Kind.GAUGE, "1 if the node's state has diverged, 0 otherwise"),
 
     CERTIFICATE_EXPIRES(
             "registry.certificate.expires",
             Kind.SECONDS,
             "Time until the node's certificate or its CA expires; NaN without TLS"),
-    TLS_FAILURES(
-            "registry.tls.failures",
-            Kind.COUNTER,
-            "Failed TLS handshakes and rejected plaintext connections"),
+    TLS_FAILURES("registry.tls.failures", Kind.COUNTER, "Failed TLS handshakes and rejected plaintext connections"),
     TLS_PLAINTEXT(
             "registry.tls.plaintext.connections",
             Kind.COUNTER,
@@ -51,14 +51,12 @@ public enum Metric {
             "registry.storage.repairing", Kind.GAUGE, "1 while the node restores a damaged log from the leader"),
     STORAGE_REPAIRS("registry.storage.repairs", Kind.COUNTER, "Repairs of the data directory at startup"),
     DISK_SLOW("registry.disk.slow", Kind.SECONDS, "Time since the disk became slow; 0 if it is not slow"),
-    SNAPSHOT_INDEX(
-            "registry.snapshot.index", Kind.GAUGE, "Log index of the latest durable snapshot; 0 if none"),
+    SNAPSHOT_INDEX("registry.snapshot.index", Kind.GAUGE, "Log index of the latest durable snapshot; 0 if none"),
     SNAPSHOT_AGE(
             "registry.snapshot.age",
             Kind.SECONDS,
             "Registry time since the latest durable snapshot; the total registry time if none"),
-    SNAPSHOT_DURATION(
-            "registry.snapshot.duration", Kind.SECONDS, "Time taken to write the last snapshot; 0 if none"),
+    SNAPSHOT_DURATION("registry.snapshot.duration", Kind.SECONDS, "Time taken to write the last snapshot; 0 if none"),
 
     BACKUP_AGE("registry.backup.age", Kind.SECONDS, "Age of the last verified scheduled backup; +Inf if none"),
     BACKUP_INTERVAL("registry.backup.interval", Kind.SECONDS, "Configured time between scheduled backups"),
@@ -78,20 +76,23 @@ public enum Metric {
     CHECKS_OWNED("registry.checks.owned", Kind.GAUGE, "Health checks that this node runs"),
     CHECK_PROBES("registry.check.probes", Kind.COUNTER, "Health check probes that this node started"),
     CHECK_OPINIONS(
-            "registry.check.opinions", Kind.COUNTER, "Critical check results sent to a second node for confirmation, by outcome"),
+            "registry.check.opinions",
+            Kind.COUNTER,
+            "Critical check results sent to a second node for confirmation, by outcome"),
 
     READS("registry.reads", Kind.COUNTER, "Reads, by requested consistency"),
     READS_WAITING("registry.reads.waiting", Kind.GAUGE, "Reads waiting for a read barrier or a revision"),
     READ_BARRIERS("registry.read.barriers", Kind.COUNTER, "Read barriers that a majority confirmed"),
-    READ_BARRIER_DOUBTS(
-            "registry.read.barrier.doubts", Kind.COUNTER, "Read barrier attempts that had to be retried"),
+    READ_BARRIER_DOUBTS("registry.read.barrier.doubts", Kind.COUNTER, "Read barrier attempts that had to be retried"),
     READ_AGE(
             "registry.read.age",
             Kind.SECONDS,
             "Maximum staleness of local reads: time since the last read barrier; NaN before the first"),
 
     RESPONSE_MEMORY(
-            "registry.response.memory.bytes", Kind.GAUGE, "Memory used by responses that are being built or are unread"),
+            "registry.response.memory.bytes",
+            Kind.GAUGE,
+            "Memory used by responses that are being built or are unread"),
     RESPONSES_WAITING("registry.responses.waiting", Kind.GAUGE, "Calls that wait for response memory"),
     RESPONSE_DISCONNECTS(
             "registry.response.disconnects", Kind.COUNTER, "Slow readers disconnected to free response memory"),

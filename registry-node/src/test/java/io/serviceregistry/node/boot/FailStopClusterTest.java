@@ -39,7 +39,11 @@ class FailStopClusterTest {
 
     @Test
     void aThreadThatDies() throws Exception {
-        assertFault(run(Fault.A_THREAD_DIES), ExitCode.FAULT, "uncaught exception in thread planted", "IllegalStateException: boom");
+        assertFault(
+                run(Fault.A_THREAD_DIES),
+                ExitCode.FAULT,
+                "uncaught exception in thread planted",
+                "IllegalStateException: boom");
     }
 
     @Test
@@ -51,7 +55,8 @@ class FailStopClusterTest {
     void aThreadThatDiesWhileTheLogIsStuck() throws Exception {
         Process process = nodes().command(PlantedFault.class, Fault.THE_LOG_IS_STUCK.name(), config().toString())
                 .start(); // standard output is a pipe that is never read
-        assertFault(nodes().end(process), ExitCode.FAULT, "uncaught exception in thread", "IllegalStateException: boom");
+        assertFault(
+                nodes().end(process), ExitCode.FAULT, "uncaught exception in thread", "IllegalStateException: boom");
     }
 
     @Test
