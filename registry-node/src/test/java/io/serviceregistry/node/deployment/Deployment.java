@@ -52,7 +52,7 @@ final class Deployment {
                 .toList();
     }
 
-    /** Returns the maximum duration of a node's shutdown. Each of the three steps may overrun its timeout by one second. */
+    /** Returns the sum of the three shutdown timeouts plus one second each. Excludes the two extra seconds for closing connections. */
     static Duration longestStop(StopConfig stop) {
         return stop.drain().plus(stop.leadership()).plus(stop.close()).plusSeconds(3);
     }
