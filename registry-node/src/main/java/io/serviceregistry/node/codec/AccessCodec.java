@@ -16,7 +16,7 @@ import io.serviceregistry.proto.log.v1.GrantRecord;
 import java.util.List;
 import org.pcollections.TreePMap;
 
-/** Callers, grants and the history to messages of the log's schema and back, by the rules of {@link CommandCodec}. */
+/** Converts caller identities, grants and history records to and from protobuf, following the rules of {@link CommandCodec}. */
 final class AccessCodec {
     private AccessCodec() {}
 

@@ -22,10 +22,10 @@ final class AscendingEntries<K extends Comparable<? super K>, V> extends Abstrac
     private final List<Map.Entry<K, V>> entries = new ArrayList<>();
 
     /**
-     * Adds an entry.
+     * Appends an entry to the map.
      *
-     * @param proto named in the error
-     * @throws CorruptLogException unless the key is greater than all others
+     * @param proto the message to name in an error
+     * @throws CorruptLogException if the key is not greater than all previous keys
      */
     void append(K key, V value, Message proto) {
         Fields.requireAscending(entries.isEmpty() ? null : lastKey(), key, proto, "key");

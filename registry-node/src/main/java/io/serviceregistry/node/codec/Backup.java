@@ -4,9 +4,9 @@ import io.serviceregistry.node.core.state.StateImage;
 import java.util.List;
 
 /**
- * A backup that was read, and found whole.
+ * The contents of a backup file that was read and verified.
  *
- * @param peerAddresses where the nodes of the cluster called one another when it was taken, "host:port"; none when it does not say
+ * @param peerAddresses the nodes' peer addresses ("host:port") at the time of the backup; empty if the backup has none
  */
 public record Backup(String clusterId, List<String> peerAddresses, StateImage image) {
     public Backup {

@@ -22,8 +22,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * The file of a backup, as backup.proto describes it. It may be read by versions later than the one that wrote it, and by who knows
- * nothing of what is inside; a damaged one is read by nobody. Any thread.
+ * Reads and writes backup files in the format described in backup.proto. Later versions can read a backup, and so can tools that treat the
+ * state as opaque. A corrupt backup is always rejected. Thread-safe.
  */
 public final class BackupFile {
     private static final long MAGIC = 0x89_52_45_47_42_4B_55_50L;
@@ -35,7 +35,7 @@ public final class BackupFile {
 
     private BackupFile() {}
 
-    /** Writes a backup of the state that a view shows. The stream stays open, and nothing is held of what it took. */
+    /** Writes a backup of the view's state. Does not close the stream, and does not retain the written bytes in memory. */
     public static void write(CatalogView view, BackupOrigin origin, OutputStream out) throws IOException {
         byte[] header = header(view.image(), origin).toByteArray();
         MessageDigest digest = sha256();
@@ -76,10 +76,10 @@ public final class BackupFile {
     }
 
     /**
-     * Reads a backup, every byte of it verified before any is believed.
+     * Reads a backup, verifying the checksum of the whole file before parsing it.
      *
-     * @throws CorruptSnapshotException when it is damaged, or of a format that this version does not know
-     * @throws IOException when the file is not there or cannot be read
+     * @throws CorruptSnapshotException if the file is corrupt or has an unsupported format
+     * @throws IOException if the file is missing or cannot be read
      */
     public static Backup read(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -100,7 +100,7 @@ public final class BackupFile {
     /**
      * Checks a backup's length and checksum. Unlike {@link #read}, it needs no memory for the state.
      *
-     * @throws CorruptSnapshotException if the file is damaged
+     * @throws CorruptSnapshotException if the file is corrupt
      */
     public static void verify(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -147,7 +147,7 @@ public final class BackupFile {
         }
     }
 
-    /** Looks at every byte; the number of those before the footer. */
+    /** Verifies the file's magic numbers, length and checksum, and returns the number of bytes before the footer. */
     private static long verify(FileChannel channel) throws IOException {
         long size = channel.size();
         if (size < PREFIX_BYTES + FOOTER_BYTES) {
@@ -198,7 +198,7 @@ public final class BackupFile {
         }
     }
 
-    /** Counts the bytes on their way. */
+    /** An output stream that counts the bytes written. */
     private static final class Counted extends OutputStream {
         private final OutputStream out;
         private long count;

@@ -3,13 +3,10 @@ package io.serviceregistry.node.codec;
 import java.util.List;
 
 /**
- * What a backup says of its writer; what it says of the state is taken from the state.
+ * The fields of a backup header that describe the cluster and node that wrote it. The other header fields come from the state.
  *
- * @param clusterId the cluster that it is of
- * @param nodeId the node that writes it
- * @param nodeVersion the version of that node
- * @param takenAtUnixMillis the wall time, for people
- * @param peerAddresses where the nodes of the cluster call one another, "host:port"
+ * @param takenAtUnixMillis the wall-clock time of the backup, for display only
+ * @param peerAddresses the nodes' peer addresses, as "host:port"
  */
 public record BackupOrigin(
         String clusterId, String nodeId, String nodeVersion, long takenAtUnixMillis, List<String> peerAddresses) {

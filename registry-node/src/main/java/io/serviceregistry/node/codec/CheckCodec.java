@@ -9,7 +9,7 @@ import io.serviceregistry.node.core.model.Probe;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks, their probes, and the commands about them. */
+/** Converts health checks, probes and their commands to and from protobuf. */
 final class CheckCodec {
     private CheckCodec() {}
 

@@ -39,16 +39,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commands to messages of the log's schema and back, for entries and for what nodes forward to one another.
+ * Converts commands to and from protobuf, for log entries and for writes forwarded between nodes. Thread-safe.
  *
- * <p>What was written reads back equal. Writing refuses with {@link IllegalArgumentException} the few values that have no
- * encoding: texts that are not Unicode, metadata in an order of its own, a previous lease without its condition. Reading
- * refuses with {@link CorruptLogException} whatever this version does not understand. Any thread.
+ * <p>Decoding an encoded command gives an equal command. Encoding throws {@link IllegalArgumentException} for the few values that cannot be
+ * represented: strings that are not valid Unicode, metadata that is not in natural order, and a previous lease id without its condition.
+ * Decoding throws {@link CorruptLogException} for anything that this version does not support.
  */
 public final class CommandCodec {
     private CommandCodec() {}
 
-    /** The message of a command. */
     public static io.serviceregistry.proto.log.v1.LoggedCommand toProto(LoggedCommand command) {
         io.serviceregistry.proto.log.v1.LoggedCommand.Builder proto =
                 io.serviceregistry.proto.log.v1.LoggedCommand.newBuilder();
@@ -67,7 +66,6 @@ public final class CommandCodec {
         return command.command().accept(new Encoder(proto)).build();
     }
 
-    /** The command of a message. */
     public static LoggedCommand fromProto(io.serviceregistry.proto.log.v1.LoggedCommand proto) {
         requireKnown(proto);
         Fields.refuseUnknown(proto);
@@ -79,7 +77,7 @@ public final class CommandCodec {
                 proto.hasCaller() ? AccessCodec.identity(proto.getCaller()) : null);
     }
 
-    /** Damage would not leave a field that is whole, of a number unheard of, where the command is missing. */
+    /** Reports a command written by a newer version. A well-formed unknown field in place of the command is unlikely to be corruption. */
     private static void requireKnown(io.serviceregistry.proto.log.v1.LoggedCommand proto) {
         if (!proto.getUnknownFields().isEmpty()
                 && proto.getCommandCase()
@@ -89,7 +87,7 @@ public final class CommandCodec {
         }
     }
 
-    /** The bytes that a command takes within an entry, tag and length included. */
+    /** Returns the encoded size of a command within a log entry, including its tag and length prefix. */
     public static int size(LoggedCommand command) {
         return CodedOutputStream.computeMessageSize(Entry.COMMANDS_FIELD_NUMBER, toProto(command));
     }
@@ -282,7 +280,7 @@ public final class CommandCodec {
         return new FoundCluster(proto.getFoundingId());
     }
 
-    /** Sets the command of a message: a new command does not compile until it is written here. */
+    /** Sets the command field of a protobuf message. As a visitor, it fails to compile until a new command type is handled. */
     private record Encoder(io.serviceregistry.proto.log.v1.LoggedCommand.Builder proto)
             implements Command.Visitor<io.serviceregistry.proto.log.v1.LoggedCommand.Builder> {
         @Override

@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every step between a committed log entry and apply. Real nodes and the simulation both use this class, so a new step belongs here.
- * No step may change a value: what apply receives must equal what was proposed.
+ * Prepares a committed log entry for apply. Real nodes and the simulation both use this class, so any new preparation step belongs here. No
+ * step may change a value: the entry that is applied must equal the one that was proposed.
  *
- * <p>Confined to the thread that applies the log.
+ * <p>Confined to the apply thread.
  */
 public final class CommittedEntries {
     private final SharedValues shared = new SharedValues();

@@ -3,23 +3,21 @@ package io.serviceregistry.node.codec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot is damaged, not finished, of another cluster, or of a version this node does not know. Nothing of it was
- * used. Another snapshot may do; without one the node cannot serve.
+ * Thrown if a snapshot is corrupt, incomplete, from another cluster, or in an unsupported format. No part of it has been used. The node may
+ * fall back to another snapshot, and cannot serve without one.
  */
 public final class CorruptSnapshotException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** The message says what is wrong, and where. */
     CorruptSnapshotException(String message) {
         this(message, null);
     }
 
-    /** The message says what is wrong, and where. */
     CorruptSnapshotException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 
-    /** The same, seen from what holds it. */
+    /** Returns an exception with the given location prefixed to the message. */
     CorruptSnapshotException within(String where) {
         return new CorruptSnapshotException(where + ": " + getMessage(), this);
     }

@@ -7,19 +7,19 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Entries to bytes and back. Any thread. */
+/** Encodes and decodes log entries. Thread-safe. */
 public final class EntryCodec {
-    /** The version of the format this node writes, and the newest it reads. */
+    /** The format version that this node writes, and the newest that it reads. */
     public static final int FORMAT = 1;
 
-    /** The most that an entry takes beside its commands: the format, and three numbers of up to ten bytes with their tags. */
+    /** Maximum size of a log entry excluding its commands: the format version and three varints of up to ten bytes, with their tags. */
     public static final int MAX_HEADER_BYTES = 2 + 3 * 11;
 
     private EntryCodec() {}
 
     /**
-     * The bytes of an entry. How long they may be is for the proposer to see to: at most {@link #MAX_HEADER_BYTES} and the
-     * {@linkplain CommandCodec#size sizes} of the commands.
+     * Encodes a log entry. The size is at most {@link #MAX_HEADER_BYTES} plus the {@linkplain CommandCodec#size sizes} of the commands. The
+     * proposer is responsible for limiting it.
      */
     public static byte[] encode(Entry entry) {
         io.serviceregistry.proto.log.v1.Entry.Builder proto = io.serviceregistry.proto.log.v1.Entry.newBuilder()
@@ -32,9 +32,9 @@ public final class EntryCodec {
     }
 
     /**
-     * The entry of all bytes that remain in a buffer, whose position stays as it is.
+     * Decodes a log entry from the remaining bytes of a buffer, without changing the buffer's position.
      *
-     * @throws CorruptLogException when this node does not understand them: it must not go on
+     * @throws CorruptLogException if the bytes cannot be decoded, in which case the node must stop
      */
     public static Entry decode(ByteBuffer bytes) {
         io.serviceregistry.proto.log.v1.Entry proto;

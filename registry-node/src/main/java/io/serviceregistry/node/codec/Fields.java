@@ -5,13 +5,13 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for fields of the schema that the schema cannot say. Reading breaks with {@link CorruptLogException};
- * writing breaks with {@link IllegalArgumentException}, so that nothing is written that could not be read.
+ * Field validation that the protobuf schema cannot express. Checks throw {@link CorruptLogException} when decoding, and
+ * {@link IllegalArgumentException} when encoding, so that nothing is written that could not be read back.
  */
 final class Fields {
     private Fields() {}
 
-    /** Refuses fields that this version does not know: they mean something to the one who wrote them. */
+    /** Rejects a message with unknown fields, because ignoring them could change the meaning that the writer intended. */
     static void refuseUnknown(Message message) {
         if (!message.getUnknownFields().isEmpty()) {
             throw corrupt(
@@ -20,14 +20,14 @@ final class Fields {
         }
     }
 
-    /** Refuses the absence of a message that is always there. */
+    /** Rejects a message that lacks a required field. */
     static void require(boolean present, Message message, String field) {
         if (!present) {
             throw corrupt(message, field + " is missing");
         }
     }
 
-    /** Refuses keys out of order: {@code previous} is null before the first. */
+    /** Rejects a key that is not greater than the previous key, which is null for the first key. */
     static <K extends Comparable<? super K>> void requireAscending(
             @Nullable K previous, K key, Message message, String field) {
         if (previous != null && Comparator.<K>naturalOrder().compare(previous, key) >= 0) {
@@ -35,12 +35,12 @@ final class Fields {
         }
     }
 
-    /** What is wrong with a message. */
+    /** Returns an exception that names the message type and the problem. */
     static CorruptLogException corrupt(Message message, String what) {
         return new CorruptLogException(message.getDescriptorForType().getName() + ": " + what);
     }
 
-    /** A text to be written. Half a surrogate pair has no UTF-8 and would come back as another text. */
+    /** Returns a string after checking that it can be encoded. An unpaired surrogate has no UTF-8 form and would be decoded differently. */
     static String text(String value, String field) {
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);

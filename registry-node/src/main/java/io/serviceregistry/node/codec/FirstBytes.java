@@ -3,7 +3,7 @@ package io.serviceregistry.node.codec;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The first bytes of a stream. */
+/** An input stream that reads at most a given number of bytes from another stream. */
 final class FirstBytes extends InputStream {
     private final InputStream in;
     private long left;

@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Writes a long file a step at a time: what was written is forced to the disk before much more is.
+ * An output stream for large files that calls fsync after every few megabytes.
  *
- * <p>Left to itself, a file system keeps all of it in memory until the file is forced at its end. The log is on the same disk,
- * and whoever forces it meanwhile waits behind everything.
+ * <p>Otherwise the file system would buffer the whole file until the final fsync. The Raft log is on the same disk, and its fsyncs would
+ * have to wait for all that data.
  */
 public final class ForcedInSteps extends OutputStream {
-    /** A disk of 100 MB/s takes a step in 20 ms. */
+    /** Number of bytes written between fsyncs: 20 ms of writing on a disk with 100 MB/s. */
     static final int STEP_BYTES = 2 << 20;
 
-    /** Makes what was written so far survive a loss of power. */
+    /** Makes the data written so far durable. */
     public interface Forcing {
         void force() throws IOException;
     }
@@ -22,7 +22,7 @@ public final class ForcedInSteps extends OutputStream {
     private final Forcing file;
     private int unforced;
 
-    /** Writes to {@code out}, which is not buffered, and forces the {@code file} behind it. */
+    /** Creates a stream that writes to {@code out}, which must be unbuffered, and fsyncs the underlying {@code file}. */
     public ForcedInSteps(OutputStream out, Forcing file) {
         this.out = out;
         this.file = file;

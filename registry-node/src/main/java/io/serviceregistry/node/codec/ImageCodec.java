@@ -26,21 +26,21 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * The image of the state to a stream of records and back: each preceded by its length, in the one order that
- * snapshot.proto states. Equal images give equal bytes on every machine.
+ * Encodes and decodes the replicated state as a stream of length-prefixed records, in the canonical order defined in snapshot.proto. Equal
+ * states give equal bytes on every machine.
  *
- * <p>A stream has no protection of its own beyond the digest and the number of its records; {@link SnapshotFile} adds it.
- * Any thread; an image is immutable, so the registry goes on while it is written.
+ * <p>The only integrity checks in the stream are the state digest and the record count; {@link SnapshotFile} adds a checksum. Thread-safe.
+ * A state image is immutable, so the registry keeps applying commands while it is written.
  */
 public final class ImageCodec {
-    /** The version of the format this node writes, and the newest it reads. */
+    /** The format version that this node writes, and the newest that it reads. */
     public static final int FORMAT = 1;
 
     private static final int BUFFER_BYTES = 1 << 16;
 
     private ImageCodec() {}
 
-    /** Writes an image; the stream stays open. */
+    /** Writes a state image. Does not close the stream. */
     public static void write(StateImage image, String clusterId, OutputStream out) throws IOException {
         Writer writer = new Writer(CodedOutputStream.newInstance(out, BUFFER_BYTES));
         writer.write(SnapshotRecord.newBuilder().setHeader(RecordCodec.header(image, clusterId)));
@@ -90,22 +90,22 @@ public final class ImageCodec {
     }
 
     /**
-     * Reads an image to the end of a stream.
+     * Reads a state image, consuming the whole stream.
      *
-     * @throws CorruptSnapshotException when the stream is not the whole image of that cluster's state
-     * @throws IOException when the stream breaks
+     * @throws CorruptSnapshotException if the stream is not a complete image of the given cluster's state
+     * @throws IOException if reading from the stream fails
      */
     public static StateImage read(InputStream in, String expectedClusterId) throws IOException {
         return readState(in, expectedClusterId).image();
     }
 
-    /** The state that goes on from an image; otherwise as {@link #read}. */
+    /** Like {@link #read}, but returns a state machine that continues from the image. */
     static RegistryState readState(InputStream in, String expectedClusterId) throws IOException {
         CodedInputStream coded = CodedInputStream.newInstance(in, BUFFER_BYTES);
         ImageReader reader = new ImageReader(expectedClusterId);
         try {
             while (!reader.hasEnded()) {
-                coded.resetSizeCounter(); // its limit is meant for one message
+                coded.resetSizeCounter(); // the size limit applies per message, not to the stream
                 reader.accept(coded.readMessage(SnapshotRecord.parser(), ExtensionRegistryLite.getEmptyRegistry()));
             }
             if (!coded.isAtEnd()) {
@@ -117,7 +117,7 @@ public final class ImageCodec {
         }
     }
 
-    /** Counts the records it writes. */
+    /** Writes snapshot records, and counts them for the end record. */
     private static final class Writer {
         private final CodedOutputStream out;
         private long records;

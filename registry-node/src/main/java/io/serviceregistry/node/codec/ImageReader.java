@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * Takes the records of a snapshot one after the other and gives the state once all were there.
+ * Rebuilds the replicated state from the records of a snapshot, one record at a time.
  *
- * <p>Records in another order than the canonical one are refused, and so is whatever occurs twice. Names that occur in
- * many records are kept once, as they are in a state that grew by commands.
+ * <p>Rejects duplicates and records that are not in canonical order. Names that occur in many records are interned, as they are in a state
+ * built by applying commands.
  */
 final class ImageReader {
     private final String expectedClusterId;
@@ -65,17 +65,17 @@ final class ImageReader {
         this.expectedClusterId = expectedClusterId;
     }
 
-    /** The number of records taken. */
+    /** Returns the number of records read. */
     long records() {
         return records;
     }
 
-    /** True once the last record was taken. */
+    /** Returns true if the end record has been read. */
     boolean hasEnded() {
         return ended;
     }
 
-    /** Takes the next record. */
+    /** Validates the next snapshot record and adds it to the state. */
     void accept(SnapshotRecord proto) {
         int next = section(proto);
         boolean once = proto.hasHeader() || proto.hasAgreement() || proto.hasAccess() || proto.hasEnd();
@@ -91,7 +91,7 @@ final class ImageReader {
         records++;
     }
 
-    /** The places of the records in the canonical order. */
+    /** Returns the position of a record's type in the canonical order. */
     private static int section(SnapshotRecord proto) {
         return switch (proto.getRecordCase()) {
             case HEADER -> 1;
@@ -196,7 +196,7 @@ final class ImageReader {
         leases.append(proto.getLeaseId(), RecordCodec.lease(proto, leaseKey(proto)), proto);
     }
 
-    /** The key of a lease: that of its instance, when they agree. */
+    /** Returns the instance key of a lease record, reusing the instance's key object if they are equal. */
     private InstanceKey leaseKey(LeaseRecord proto) {
         InstanceKey known = keysByLease.get(proto.getLeaseId());
         if (known == null) {
@@ -226,7 +226,7 @@ final class ImageReader {
         ended = true;
     }
 
-    /** The state, after the last record; what it derives from the records must be what its writer derived. */
+    /** Returns the state machine after the last record has been read. Verifies that its digest matches the one in the snapshot header. */
     RegistryState state() {
         StateImage read = new StateImage(
                 RecordCodec.scalars(header),
@@ -254,7 +254,7 @@ final class ImageReader {
         return state;
     }
 
-    /** The service whose instances are being read. */
+    /** The service whose instances are currently being read. */
     private static final class OpenService {
         private final ServiceKey key;
         private final long modifiedRevision;

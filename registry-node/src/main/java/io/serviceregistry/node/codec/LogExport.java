@@ -13,11 +13,11 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Writes a log as export.proto describes it: {@link #begin} once, then the entries, then {@link #end}. What commands say is passed
- * on as it is, understood or not. Used by one thread; the stream stays open.
+ * Writes a log export in the format described in export.proto. Call {@link #begin} once, then write the entries, then call {@link #end}.
+ * Commands are copied unchanged, even if this version does not support them. Not thread-safe. Does not close the stream.
  */
 public final class LogExport {
-    /** The version of the format that is written. */
+    /** The version of the export format. */
     public static final int FORMAT = 1;
 
     private final OutputStream out;
@@ -27,7 +27,7 @@ public final class LogExport {
         this.out = out;
     }
 
-    /** Begins with whose log it is, and the state before its first entry where there is one. */
+    /** Writes the cluster and node ids, followed by the state before the first entry, if there is one. */
     public void begin(String clusterId, String nodeId, Optional<StateImage> state) throws IOException {
         ExportHeader.newBuilder()
                 .setFormat(FORMAT)
@@ -42,9 +42,9 @@ public final class LogExport {
     }
 
     /**
-     * An entry of the registry's.
+     * Writes a log entry that has a registry payload.
      *
-     * @throws CorruptLogException when its bytes are no entry
+     * @throws CorruptLogException if the bytes are not a valid entry
      */
     public void entry(long index, long term, ByteBuffer bytes) throws IOException {
         try {
@@ -54,12 +54,12 @@ public final class LogExport {
         }
     }
 
-    /** An entry of the consensus' own. */
+    /** Writes a Raft-internal log entry, such as a membership change. */
     public void otherEntry(long index, long term) throws IOException {
         write(ExportedEntry.newBuilder(), index, term);
     }
 
-    /** Ends; how many entries there were. */
+    /** Writes the end marker, flushes the stream, and returns the number of entries written. */
     public long end() throws IOException {
         ExportedItem.newBuilder()
                 .setEnd(ExportEnd.newBuilder().setEntries(entries))

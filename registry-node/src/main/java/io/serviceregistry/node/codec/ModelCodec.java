@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The nouns shared by the log and the snapshot: model.proto. */
+/** Converts the types of model.proto, which log entries and snapshots share, to and from protobuf. */
 final class ModelCodec {
     private ModelCodec() {}
 
@@ -32,7 +32,7 @@ final class ModelCodec {
         return key(proto, new ServiceKey(proto.getNamespace(), proto.getService()));
     }
 
-    /** A key that shares the name of a service already known, when it is the same. */
+    /** Decodes an instance key, reusing the {@code known} service key object if it is equal. */
     static InstanceKey key(io.serviceregistry.proto.log.v1.InstanceKey proto, ServiceKey known) {
         Fields.refuseUnknown(proto);
         boolean same = proto.getNamespace().equals(known.namespace())
@@ -73,7 +73,7 @@ final class ModelCodec {
         return spec(proto, key(proto.getKey()));
     }
 
-    /** A spec whose key was read before. */
+    /** Decodes an instance spec whose key has already been decoded. */
     static InstanceSpec spec(io.serviceregistry.proto.log.v1.InstanceSpec proto, InstanceKey key) {
         Fields.refuseUnknown(proto);
         List<Endpoint> endpoints = new ArrayList<>(proto.getEndpointsCount());

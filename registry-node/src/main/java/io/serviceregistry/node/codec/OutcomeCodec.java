@@ -5,13 +5,12 @@ import io.serviceregistry.node.core.command.Rejection;
 import io.serviceregistry.proto.log.v1.Rejected;
 import io.serviceregistry.proto.log.v1.Renewed;
 
-/** Outcomes to messages of the log's schema and back, for snapshots and for answers between nodes. Any thread. */
+/** Converts command outcomes to and from protobuf, for snapshots and for responses between nodes. Thread-safe. */
 public final class OutcomeCodec {
     private static final Rejection[] REJECTIONS = Rejection.values();
 
     private OutcomeCodec() {}
 
-    /** The message of an outcome. */
     public static io.serviceregistry.proto.log.v1.Outcome toProto(Outcome outcome) {
         io.serviceregistry.proto.log.v1.Outcome.Builder proto = io.serviceregistry.proto.log.v1.Outcome.newBuilder();
         if (outcome instanceof Outcome.Registered registered) {
@@ -34,7 +33,6 @@ public final class OutcomeCodec {
         return proto.build();
     }
 
-    /** The outcome of a message. */
     public static Outcome fromProto(io.serviceregistry.proto.log.v1.Outcome proto) {
         Fields.refuseUnknown(proto);
         return switch (proto.getOutcomeCase()) {

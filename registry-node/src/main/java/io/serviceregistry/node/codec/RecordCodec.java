@@ -36,7 +36,7 @@ import io.serviceregistry.proto.log.v1.WideOverrideRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The values of the state to the records of snapshot.proto and back, one by one. */
+/** Converts individual values of the replicated state to and from the records of snapshot.proto. */
 final class RecordCodec {
     private static final ChangeReason[] REASONS = ChangeReason.values();
 
@@ -147,7 +147,7 @@ final class RecordCodec {
         return proto.build();
     }
 
-    /** An instance that shares the name of its service, and what it says as others do. */
+    /** Decodes an instance, reusing its service's key object and interning the values that it has in common with other instances. */
     static Instance instance(InstanceRecord proto, ServiceKey service, SharedValues shared) {
         Fields.refuseUnknown(proto);
         Fields.require(proto.hasSpec(), proto, "spec");

@@ -6,17 +6,20 @@ import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.model.ZoneKey;
 import io.serviceregistry.proto.log.v1.WideScope;
 
-/** What overrides are on to messages of the log's schema and back. An instance has its key, as it had before there were others. */
+/**
+ * Converts the scopes of status overrides to and from protobuf. An instance scope is encoded as a plain instance key, as it was before
+ * service and zone scopes existed.
+ */
 final class ScopeCodec {
     private ScopeCodec() {}
 
-    /** The key of a scope that is one instance. */
+    /** Encodes the scope of a single instance. */
     static io.serviceregistry.proto.log.v1.InstanceKey key(OverrideScope scope) {
         return ModelCodec.toProto(scope.<InstanceKey>map(
                 instance -> instance, service -> mustBe(scope, "an instance"), zone -> mustBe(scope, "an instance")));
     }
 
-    /** The message of a scope that is wider than one instance. */
+    /** Encodes a service or zone scope. */
     static WideScope wide(OverrideScope scope) {
         return scope.<WideScope>map(
                 instance -> mustBe(scope, "a service or a zone"),
@@ -32,7 +35,7 @@ final class ScopeCodec {
                         .build());
     }
 
-    /** The scope of a message. */
+    /** Decodes a service or zone scope. */
     static OverrideScope wide(WideScope proto) {
         Fields.refuseUnknown(proto);
         return switch (proto.getScopeCase()) {

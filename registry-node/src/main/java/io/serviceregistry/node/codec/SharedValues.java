@@ -18,24 +18,23 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets instances that say the same hold the same objects. Most of what an instance says, others say too: its zone, its
- * version, the names of its endpoints; and each command and each record of a snapshot brings texts of its own.
+ * Interns values that many instances have in common, such as zones, versions and endpoint names, to save memory. Otherwise each decoded
+ * command and snapshot record would keep its own copies.
  *
- * <p>It remembers the values that it saw last, in tables of a fixed size: a value that is not there takes the place of
- * another. Having forgotten one costs a second copy of it, nothing else, so values that occur once do no harm. The state
- * knows nothing of it: whoever compares values cannot tell whether they are shared.
+ * <p>Recent values are cached in fixed-size tables, where a new value replaces the one in its slot. An eviction costs only an extra copy,
+ * so unique values are harmless. Interning does not affect equality, and so is invisible to the state machine.
  *
- * <p>Confined to one thread.
+ * <p>Not thread-safe.
  */
 final class SharedValues {
-    /** A power of two, far more than there are common values: a million that occur once replace each of those 60 times. */
+    /** Size of each cache table. A power of two, far above the number of common values: a million unique values evict each one 60 times. */
     private static final int SLOTS = 1 << 14;
 
     private final @Nullable String[] texts = new @Nullable String[SLOTS];
     private final @Nullable Metadata[] metadata = new @Nullable Metadata[SLOTS];
     private final @Nullable Probe[] probes = new @Nullable Probe[SLOTS];
 
-    /** An equal entry, in whose commands the parts that the state will keep are shared. */
+    /** Returns an equal log entry in which the values that the state will retain are interned. */
     Entry in(Entry entry) {
         List<LoggedCommand> same = new ArrayList<>(entry.commands().size());
         entry.commands().forEach(command -> same.add(in(command)));
@@ -86,7 +85,7 @@ final class SharedValues {
                 update.origin());
     }
 
-    /** An equal spec, which shares all but what is its own: its key, and the addresses of its endpoints. */
+    /** Returns an equal spec with its values interned, except for the unique ones: its key and its endpoint addresses. */
     InstanceSpec in(InstanceSpec spec) {
         return spec.toBuilder()
                 .endpoints(endpoints(spec.endpoints()))
@@ -136,7 +135,9 @@ final class SharedValues {
         return known;
     }
 
-    /** Not the document: it is an instance's own, and too large to be kept here after the instance has left. */
+    /**
+     * Interns only the protocol name. The document is unique to an instance, and too large to stay cached after the instance is removed.
+     */
     private Origin origin(Origin origin) {
         return origin.equals(Origin.NONE) ? Origin.NONE : new Origin(text(origin.door()), origin.document());
     }

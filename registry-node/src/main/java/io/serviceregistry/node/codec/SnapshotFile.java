@@ -19,15 +19,15 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * The file of a snapshot. It is there whole or not at all, and a damaged one is never read.
+ * Reads and writes snapshot files. Writes are atomic, and a corrupt file is always rejected.
  *
  * <pre>
- * header   magic (8 bytes), version of the file (4)
- * records  the image, see {@link ImageCodec}
+ * header   magic (8 bytes), file format version (4)
+ * records  the state image, see {@link ImageCodec}
  * footer   number of bytes before the footer (8), SHA-256 of everything before it (32), magic (8)
  * </pre>
  *
- * Numbers are big-endian. Any thread, but only one at a time for one file; everything here blocks on the disk.
+ * <p>Numbers are big-endian. Any thread may call these methods, but only one at a time per file. All of them block on disk I/O.
  */
 public final class SnapshotFile {
     private static final byte[] MAGIC = {(byte) 0x89, 'R', 'E', 'G', 'S', 'N', 'A', 'P'};
@@ -41,8 +41,8 @@ public final class SnapshotFile {
     private SnapshotFile() {}
 
     /**
-     * Writes a snapshot in place of the file's former content, if any. On return it survives a loss of power; on an
-     * exception the former content is still there, or the new one already is.
+     * Writes a snapshot, atomically replacing any existing file. On return the file is durable. After an exception it has either its
+     * previous or its new content.
      *
      * @return the length of the file
      */
@@ -82,10 +82,10 @@ public final class SnapshotFile {
     }
 
     /**
-     * Reads every byte of a file and makes sure that they are those that were written.
+     * Verifies the format and checksum of a snapshot file.
      *
-     * @throws CorruptSnapshotException when they are not
-     * @throws IOException when the file is not there or cannot be read
+     * @throws CorruptSnapshotException if the file is corrupt or has an unsupported format
+     * @throws IOException if the file is missing or cannot be read
      */
     public static void verify(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -95,7 +95,7 @@ public final class SnapshotFile {
         }
     }
 
-    /** Returns whether a file matches its checksum, whatever its format version. */
+    /** Returns whether a snapshot file matches its checksum, regardless of its format version. */
     public static boolean isIntact(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             requireMinimumSize(channel.size());
@@ -106,22 +106,22 @@ public final class SnapshotFile {
         }
     }
 
-    /** The image that a file holds; otherwise as {@link #readState}. */
+    /** Like {@link #readState}, but returns the immutable state image. */
     public static StateImage read(Path file, String expectedClusterId) throws IOException {
         return readState(file, expectedClusterId).image();
     }
 
     /**
-     * The state that goes on from what a file holds, {@linkplain #verify verified} before any of it is used.
+     * {@linkplain #verify Verifies} a snapshot file, and then returns a state machine that continues from it.
      *
-     * @throws CorruptSnapshotException when the file is damaged or not of that cluster
-     * @throws IOException when the file is not there or cannot be read
+     * @throws CorruptSnapshotException if the file is corrupt or belongs to another cluster
+     * @throws IOException if the file is missing or cannot be read
      */
     public static RegistryState readState(Path file, String expectedClusterId) throws IOException {
         return readState(file, expectedClusterId, () -> {});
     }
 
-    /** As {@link #readState(Path, String)}, and runs {@code onVerified} between verifying the file and building the state. */
+    /** Like {@link #readState(Path, String)}, but runs {@code onVerified} between verifying the file and building the state. */
     public static RegistryState readState(Path file, String expectedClusterId, Runnable onVerified) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             verify(channel);
@@ -197,8 +197,8 @@ public final class SnapshotFile {
     }
 
     /**
-     * Makes a file that another wrote survive a loss of power: its content, its name in its directory, and the name of
-     * that directory, which may have been put in place together with the file.
+     * Makes a file written by other code durable. Fsyncs the file, its directory, and that directory's parent, because the directory may
+     * have been moved into place together with the file.
      */
     public static void fsync(Path file) throws IOException {
         Path target = file.toAbsolutePath();
@@ -225,7 +225,7 @@ public final class SnapshotFile {
         }
     }
 
-    /** Deletes what a node left behind that stopped while it wrote. To be called while nobody writes. */
+    /** Deletes the temporary files of interrupted snapshot writes. Must not be called while a snapshot is being written. */
     public static void deleteUnfinished(Path directory) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, '*' + UNFINISHED)) {
             for (Path file : files) {

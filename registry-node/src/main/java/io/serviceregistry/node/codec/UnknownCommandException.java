@@ -2,7 +2,7 @@ package io.serviceregistry.node.codec;
 
 import org.jspecify.annotations.Nullable;
 
-/** A command that this version has no name for: written by a newer one, and not damaged. */
+/** Thrown if a command has a type that this version does not support. It was written by a newer version, and is not corrupt. */
 public final class UnknownCommandException extends CorruptLogException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,6 @@
 /**
- * Bytes to core and back: the entries of the log and the snapshot. Every value has one encoding, the same on every
- * machine; what is not understood is refused, never skipped. The only place that knows the schema of the log.
+ * Serialization of log entries, snapshots and backups. Every value has exactly one encoding, identical on every machine. Unknown content is
+ * rejected, never skipped. Only this package converts to and from the log schema.
  */
 @NullMarked
 package io.serviceregistry.node.codec;

@@ -1,8 +1,8 @@
 /**
- * The registry as a function of its log: same commands, same state, same bytes, on any machine, on any day.
+ * The registry's deterministic state machine: the same commands produce the same state and the same bytes on any machine, at any time.
  *
- * <p>Nothing in here reads a clock, draws a random number, does I/O or logs. It is confined to one thread, that of
- * apply; what it hands out is immutable.
+ * <p>Code in this package does not read a clock, use randomness, perform I/O or log. Mutable state is confined to the apply thread, and all
+ * returned values are immutable.
  */
 @NullMarked
 package io.serviceregistry.node.core;

@@ -256,8 +256,8 @@ class EntryCodecTest {
         @Test
         void everyTruncation() {
             byte[] bytes = EntryCodec.encode(new Entry(7, 1_000, List.of(LoggedCommand.internal(new BeginTerm(7)))));
-            // A prefix that ends between two fields is an entry of its own: lengths are for the log and the file to
-            // keep.
+            // A prefix that ends at a field boundary is itself a valid entry. Detecting such truncation is up to the
+            // log's framing.
             int wholeFields = 2 + 2 + 3;
             for (int length = 0; length < bytes.length; length++) {
                 byte[] prefix = Arrays.copyOf(bytes, length);

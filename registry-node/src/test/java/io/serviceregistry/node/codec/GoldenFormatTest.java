@@ -69,10 +69,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What nodes wrote, later ones can read. The golden files hold version 1 of the formats; once a release has written it,
- * they never change, and a new version gets files of its own beside them.
+ * Tests that later versions can read the log entries and snapshots of earlier ones. The golden files hold version 1 of the formats. Once
+ * released they never change, and a new version gets additional files.
  *
- * <p>Before that: {@code -Dtest=GoldenFormatTest -Dgolden.write=true} writes them anew.
+ * <p>To regenerate unreleased files, run with {@code -Dtest=GoldenFormatTest -Dgolden.write=true}.
  */
 class GoldenFormatTest {
     private static final String CLUSTER = "cluster-1";
@@ -157,7 +157,7 @@ class GoldenFormatTest {
         assertSnapshotOfLevel(6);
     }
 
-    /** The next test shows that these entries have every field of the schema. */
+    /** {@link #everyFieldOfTheSchemaIsInTheGoldenFiles} verifies that these entries set every field of the schema. */
     @Test
     void everyFieldOfEveryCommandReachesApply() {
         CommittedEntries committed = new CommittedEntries();
@@ -232,7 +232,7 @@ class GoldenFormatTest {
         }
     }
 
-    /** Every command, every field of it set; and once with what may be absent. */
+    /** Returns an entry with every command of the first feature level, both with all fields set and with optional fields absent. */
     private static Entry entry() {
         InstanceKey key = InstanceKey.of("default", "payments", "i-3");
         InstanceSpec spec = Images.spec(key, Status.STARTING);
@@ -271,7 +271,7 @@ class GoldenFormatTest {
         return new Entry(7, 86_400_000, logged);
     }
 
-    /** What may be written above the first level only, and the command that leads there. */
+    /** Returns an entry with the commands of feature level 2, preceded by the command that raises the level. */
     private static Entry higherEntry() {
         OverrideScope service = OverrideScope.of(new ServiceKey("default", "payments"));
         OverrideScope zone = OverrideScope.of(new ZoneKey("zürich", "eu-1a"));
@@ -395,7 +395,7 @@ class GoldenFormatTest {
         return bytes;
     }
 
-    /** The fields of a message and of all within it; of an enumeration also its values. */
+    /** Collects the names of all fields of a message type and its nested types, including enum values. */
     private static void addFields(Descriptor message, Set<String> fields, Set<String> seen) {
         if (!seen.add(message.getFullName())) {
             return;
@@ -426,7 +426,7 @@ class GoldenFormatTest {
         }
     }
 
-    /** The message once for each message in it, itself included, with an unknown field there. */
+    /** Returns one variant of the message per nested message, including itself, with an unknown field added there. */
     private static List<Message> withUnknownFields(Message message) {
         UnknownFieldSet.Field one =
                 UnknownFieldSet.Field.newBuilder().addVarint(1).build();

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * A golden file: bytes as text, in parts with a title each, so that a difference shows what it is in. Only
- * {@code -Dgolden.write=true} writes one.
+ * A golden file that stores bytes as hexadecimal text in titled sections, so that a diff shows which section changed. It is written only
+ * with {@code -Dgolden.write=true}.
  */
 final class HexFile {
     private static final int BYTES_PER_LINE = 48;
@@ -23,7 +23,7 @@ final class HexFile {
         this.name = name;
     }
 
-    /** Adds a part; its title is for the reader. */
+    /** Appends a section of bytes with a human-readable title. */
     HexFile add(String title, byte[] part) {
         text.append("# ").append(title).append('\n');
         for (int from = 0; from < part.length; from += BYTES_PER_LINE) {
@@ -33,12 +33,12 @@ final class HexFile {
         return this;
     }
 
-    /** What the file should hold. */
+    /** Returns the text built from the added sections. */
     String text() {
         return text.toString();
     }
 
-    /** What the file holds; written first when the run was asked to. */
+    /** Returns the text of the stored golden file, overwriting it first if {@code -Dgolden.write=true} is set. */
     String golden() {
         if (Boolean.getBoolean("golden.write")) {
             Path file = Path.of("src/test/resources/golden", name);
@@ -60,7 +60,7 @@ final class HexFile {
         }
     }
 
-    /** The bytes that the file holds. */
+    /** Returns the bytes of the stored golden file. */
     byte[] goldenBytes() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         golden().lines()

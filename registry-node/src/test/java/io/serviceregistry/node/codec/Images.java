@@ -44,20 +44,23 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
 
-/** Images to write. Made by hand, not by commands, so that the golden file follows the format and nothing else. */
+/**
+ * State images for codec tests. They are built directly rather than by applying commands, so that the golden files depend only on the
+ * format.
+ */
 final class Images {
-    /** What no state below that level can remember. */
+    /** Rejection reasons that cannot be stored in a state below feature level 2. */
     private static final Set<Rejection> SINCE_WIDE_OVERRIDES =
             EnumSet.of(Rejection.TOO_MANY_OVERRIDES, Rejection.FEATURE_LEVEL_TOO_LOW);
 
     private Images() {}
 
-    /** The state before the first entry. */
+    /** Returns the state before the first log entry. */
     static StateImage empty() {
         return new RegistryState(StateImage.empty()).image();
     }
 
-    /** One instance with its lease. */
+    /** Returns a state with one instance and its lease. */
     static StateImage small() {
         Contents contents = new Contents(new StateImage.Scalars(
                 3, 99, 1, 1_500, 2, 5_000, 3, 400, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0));
@@ -67,12 +70,12 @@ final class Images {
         return contents.image();
     }
 
-    /** Every kind of record, every field of it set, every reason and every outcome. */
+    /** Returns a state with every record type, field, reason and outcome of the first feature level. */
     static StateImage withEverything() {
         return withEverything(FeatureLevel.FIRST);
     }
 
-    /** The same at a feature level. */
+    /** Returns a state with every record type, field, reason and outcome of the given feature level. */
     static StateImage withEverything(int featureLevel) {
         ClusterSettings settings = new ClusterSettings(5_001, 600_002, 1_000_003, 100_004, 1_000_005, 51, 6, 600_007);
         Contents contents = new Contents(new StateImage.Scalars(
@@ -96,7 +99,7 @@ final class Images {
             contents.put(new Instance(spec, leaseId, 200, 290, 86_000_000, 86_300_000, reason, 2, lapsedAtMillis));
             contents.leases.put(leaseId, new Lease(leaseId, spec.key(), 15_000, 86_410_000, 5 + leaseId));
         }
-        // No heartbeats, never removed: what has a value elsewhere is absent here.
+        // An instance without a TTL or removal delay, so that the optional fields are absent.
         InstanceSpec plain = InstanceSpec.builder(InstanceKey.of("zürich", "\uD83D\uDE80", "a/b"))
                 .weight(0)
                 .build();
@@ -154,7 +157,7 @@ final class Images {
         return contents.image();
     }
 
-    /** Anything at all. */
+    /** Returns a state of arbitrary generated values. */
     static StateImage generated(Values values) {
         Contents contents = new Contents(new StateImage.Scalars(
                 values.number(),
@@ -202,7 +205,7 @@ final class Images {
                 .build();
     }
 
-    /** With an origin, and a probe of every kind. */
+    /** Returns a spec with protocol-specific data and one probe of each kind. */
     static InstanceSpec probed() {
         List<Check> checks = new ArrayList<>();
         for (Probe.Kind kind : Probe.Kind.values()) {
@@ -244,7 +247,7 @@ final class Images {
         return outcomes;
     }
 
-    /** What goes into an image, by key. */
+    /** The mutable tables from which a state image is built. */
     private static final class Contents {
         private final StateImage.Scalars scalars;
         private final TreeMap<ServiceKey, TreeMap<String, Instance>> services = new TreeMap<>();
@@ -272,7 +275,7 @@ final class Images {
             overrides.put(override.scope(), override);
         }
 
-        /** The image with what is derived from the contents. */
+        /** Builds the state image, including its derived fields. */
         StateImage image() {
             TreeMap<ServiceKey, Service> closed = new TreeMap<>();
             services.forEach((key, instances) -> {

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Logs that releases wrote, with the digest that their state had after each entry: a node of any later version that
- * applies them comes to the same states, or an upgrade node by node would find its nodes apart.
+ * Replays logs written by released versions, and checks the state digest after each entry. Later versions must reach the same states, or
+ * nodes would diverge during a rolling upgrade.
  */
 class ReleasedLogsTest {
     private static final String FILE = "logs.gz";
@@ -100,7 +100,7 @@ class ReleasedLogsTest {
         }
     }
 
-    /** What a node would log: no level above its own, and nothing that its format has no bytes for. */
+    /** Returns the commands that a node could log: those that can be encoded and do not raise the feature level above the supported one. */
     private static List<LoggedCommand> loggable(List<LoggedCommand> commands) {
         return commands.stream()
                 .filter(logged ->

@@ -2,7 +2,7 @@ package io.serviceregistry.node.codec;
 
 import java.util.stream.LongStream;
 
-/** The seeds of generated values: the same ones in every run and a fresh one, or only the one of {@code -Dseed}. */
+/** Seeds for generated test values: a fixed range plus one fresh seed per run, or only the seed given with {@code -Dseed}. */
 final class Seeds {
     private Seeds() {}
 

@@ -46,7 +46,7 @@ class SharedValuesTest {
 
     @Test
     void aSpecStaysEqualWhateverWasSeenBefore() {
-        for (int i = 0; i < 100_000; i++) { // six times as many as there is room for
+        for (int i = 0; i < 100_000; i++) { // six times the size of the cache
             InstanceSpec spec = spec("payments/i-" + i, "h" + i);
             assertThat(shared.in(spec).equals(spec)).as("%s", spec).isTrue();
         }
@@ -73,7 +73,7 @@ class SharedValuesTest {
                 .spec();
     }
 
-    /** Equal texts, and no two of them the same object. */
+    /** Returns a spec whose strings are new objects, so that none is already shared. */
     private static InstanceSpec spec(String path, String host) {
         SortedMap<String, String> metadata = new TreeMap<>();
         metadata.put(own("host"), own(host));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a node has stored is read or called damaged, also where the damage has got past a checksum. */
+/** Tests that fuzzed log entries, snapshots and backups are either decoded or reported as corrupt, even if their checksum is valid. */
 class StoredBytesFuzzTest {
     private static final int DIGEST_BYTES = 32;
     private static final int FOOTER_BYTES = Long.BYTES + DIGEST_BYTES + Long.BYTES;

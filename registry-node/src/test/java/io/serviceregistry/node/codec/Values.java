@@ -67,8 +67,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generated values of everything in the log, sensible or not: whatever core can hold must come back from the bytes. The
- * same seed gives the same values.
+ * Generates arbitrary values of all types in the log and in snapshots, including nonsensical ones, because every value that the core can
+ * represent must survive encoding and decoding. The same seed gives the same values.
  */
 final class Values {
     private static final String[] TEXTS = {

@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.pcollections.TreePMap;
 
 /**
- * The rights of all callers in one state.
+ * The access control part of the replicated state: all grants, and whether they are enforced.
  *
- * @param closed true when callers need rights
- * @param revision at which anything here changed last; 0 when nothing ever has
+ * @param closed true if access control is enforced
+ * @param revision the revision of the last change to the policy, or 0 if it has never changed
  */
 public record Access(boolean closed, long revision, TreePMap<String, Grant> grants) {
     public static final Access UNUSED = new Access(false, 0, TreePMap.empty());
@@ -17,12 +17,12 @@ public record Access(boolean closed, long revision, TreePMap<String, Grant> gran
     private static final Grant OF_OPERATORS =
             new Grant(Identity.OPERATOR, List.of(Rule.EVERYTHING), "", Grant.NEVER, "");
 
-    /** The same grants, asked for. */
+    /** Returns a policy with the same grants and with access control enforced. */
     public Access asClosed() {
         return closed ? this : new Access(true, revision, grants);
     }
 
-    /** What a caller may do; empty when his token is wrong, which is never taken for having none. */
+    /** Returns a caller's permissions, or empty if the caller's token is invalid. An invalid token is never treated as anonymous. */
     public Optional<Rights> rightsOf(Identity caller) {
         List<Grant> found = new ArrayList<>(2);
         if (!caller.token().isEmpty()) {

@@ -4,11 +4,11 @@ import io.serviceregistry.node.core.model.Fingerprint;
 import java.util.List;
 
 /**
- * What one caller may do.
+ * The access rules granted to one principal.
  *
- * @param who a name, or the beginning of names up to a slash or colon, followed by {@code *}
- * @param expiresAtMillis in registry time, or {@link #NEVER}
- * @param tokenHash of a token; else empty
+ * @param who a principal name, or a name prefix that ends in a slash or colon, followed by {@code *}
+ * @param expiresAtMillis the expiry in registry time, or {@link #NEVER}
+ * @param tokenHash the hash of the token, or empty if the principal is not a token
  */
 public record Grant(String who, List<Rule> rules, String note, long expiresAtMillis, String tokenHash)
         implements Fingerprint.Part {
@@ -22,7 +22,7 @@ public record Grant(String who, List<Rule> rules, String note, long expiresAtMil
         return expiresAtMillis != NEVER && expiresAtMillis <= timeMillis;
     }
 
-    /** Takes as long wherever the hashes differ. */
+    /** Compares token hashes in constant time. */
     boolean isOf(String hash) {
         int difference = hash.length() ^ tokenHash.length();
         for (int i = 0; i < Math.min(hash.length(), tokenHash.length()); i++) {

@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Who calls, as far as one node can tell. A token of the registry stays a claim until a state holds its hash against a grant: so a node
- * that lags behind cannot vouch for a token that was revoked.
+ * The identity of a caller, as established by the node that received the request. A registry token remains unverified until its hash is
+ * checked against a grant in the replicated state, so a lagging node cannot authenticate a revoked token.
  *
- * @param names those that the node has seen proof of
- * @param token the name that a token claims; empty without one
- * @param tokenHash the SHA-256 of that token
- * @param address where the call comes from
+ * @param names the principal names that the node has authenticated
+ * @param token the principal name that the token claims, or empty if there is no token
+ * @param tokenHash the SHA-256 of the token
+ * @param address the caller's remote address
  */
 public record Identity(List<String> names, String token, String tokenHash, String address) {
-    /** The name that everybody has. */
+    /** The principal name that matches every caller. */
     public static final String ANONYMOUS = "anonymous";
 
-    // How names begin. Nobody chooses the beginning of his own.
+    // Prefixes of principal names. The authentication method determines the prefix; a caller cannot choose it.
     public static final String OPERATOR = "operator:";
     public static final String TOKEN = "token:";
     public static final String CERTIFICATE = "spiffe://";
@@ -36,7 +36,7 @@ public record Identity(List<String> names, String token, String tokenHash, Strin
         return names.isEmpty() && token.isEmpty();
     }
 
-    /** True for who may do everything, whatever the state says. */
+    /** Returns true if the caller is an operator, who has all permissions regardless of the grants. */
     public boolean isOperator() {
         for (String name : names) {
             if (name.startsWith(OPERATOR)) {
@@ -46,14 +46,14 @@ public record Identity(List<String> names, String token, String tokenHash, Strin
         return false;
     }
 
-    /** His names and that of his token. */
+    /** Returns the token's principal name, if any, followed by the authenticated names. */
     public List<String> allNames() {
         return token.isEmpty()
                 ? names
                 : Stream.concat(Stream.of(token), names.stream()).toList();
     }
 
-    /** His names for people; the history keeps this text, so it belongs to the feature level. */
+    /** Returns the principal names for display. The change history stores this text, so changing it requires a new feature level. */
     @Override
     public String toString() {
         if (names.isEmpty()) {

@@ -4,15 +4,18 @@ import io.serviceregistry.node.core.model.ServiceKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right that a call needs.
+ * The permission that a request requires.
  *
- * @param verb null when any grant will do
- * @param whileOpen true when an open registry asks for it too
+ * @param verb the required verb, or null if any grant is sufficient
+ * @param whileOpen true if the permission is required even when access control is not enforced
  */
 public record Need(@Nullable Verb verb, Scope scope, boolean whileOpen) {
     public static final Need ANY_GRANT = new Need(null, Scope.SOMETHING, false);
 
-    /** To see and change rights. Else anybody could make himself a token for later, or lock all others out. */
+    /**
+     * The permission to read and change grants. It is always enforced; otherwise any caller could create a token for later use, or lock out
+     * all other callers.
+     */
     public static final Need TO_GRANT = new Need(Verb.ADMIN, Scope.EVERYTHING, true);
 
     public static Need of(Verb verb, Scope scope) {

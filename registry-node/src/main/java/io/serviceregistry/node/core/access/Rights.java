@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one caller may do in one state.
+ * The permissions of one caller at one revision of the state.
  *
- * @param open true while the registry asks for no rights
- * @param grants those that hold for him
+ * @param open true if access control is not enforced
+ * @param grants the grants that apply to the caller
  */
 public record Rights(boolean open, List<Grant> grants) {
     public static final Rights NONE = new Rights(false, List.of());
@@ -31,12 +31,15 @@ public record Rights(boolean open, List<Grant> grants) {
         return false;
     }
 
-    /** True when a list or a watch may show this service. */
+    /** Returns true if listings and watches may show the service to this caller. */
     public boolean show(ServiceKey service) {
         return open || allow(Need.of(Verb.DISCOVER, service));
     }
 
-    /** The patterns of the services that he may see in a namespace. Where two are equal, a watch shows the same. */
+    /**
+     * Returns the name patterns of the services that the caller may discover in a namespace. If two results are equal, a watch shows the
+     * same services under both.
+     */
     public List<String> shownIn(String namespace) {
         if (allow(Need.of(Verb.DISCOVER, new Scope(namespace, Rule.ALL)))) {
             return List.of(Rule.ALL);
@@ -53,7 +56,7 @@ public record Rights(boolean open, List<Grant> grants) {
         return grants.stream().flatMap(grant -> grant.rules().stream()).toList();
     }
 
-    /** What is left in a closed registry that grants {@code anonymous} nothing. */
+    /** Returns the permissions that would remain if access control were enforced and {@code anonymous} had no grant. */
     public Rights own() {
         List<Grant> own = new ArrayList<>(grants);
         own.removeIf(grant -> grant.who().equals(Identity.ANONYMOUS));

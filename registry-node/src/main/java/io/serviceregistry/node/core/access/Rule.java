@@ -4,9 +4,9 @@ import io.serviceregistry.node.core.model.Fingerprint;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Allows verbs on services. Namespace and service are each a name, or the beginning of names followed by {@code *}. */
+/** An access rule that allows verbs on services. Namespace and service are each an exact name, or a prefix followed by {@code *}. */
 public record Rule(List<Verb> verbs, String namespace, String service) implements Fingerprint.Part {
-    /** All names. */
+    /** The wildcard that matches all names. */
     public static final String ALL = "*";
 
     public static final Rule EVERYTHING = new Rule(List.of(Verb.values()), ALL, ALL);
@@ -19,7 +19,7 @@ public record Rule(List<Verb> verbs, String namespace, String service) implement
         return verbs.contains(verb) && covers(namespace, scope.namespace()) && covers(service, scope.service());
     }
 
-    /** No name has a star in it, so {@link #ALL} is covered by itself alone. */
+    /** Returns true if the pattern matches the name. Real names never contain {@code *}, so only {@link #ALL} matches {@link #ALL}. */
     private static boolean covers(String pattern, String name) {
         return name.equals(Scope.SOME)
                 || (pattern.endsWith(ALL)

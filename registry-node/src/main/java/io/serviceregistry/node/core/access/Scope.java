@@ -3,9 +3,9 @@ package io.serviceregistry.node.core.access;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
 
-/** What a call is about: each part is a name, all names, or whichever the caller has a right to. */
+/** The services that a request accesses. Namespace and service are each one name, all names, or any name that the caller may access. */
 public record Scope(String namespace, String service) {
-    /** For lists, which leave out the rest. No name has this character. */
+    /** Placeholder that every rule matches, used by listings, which filter their results by permission. Real names never contain it. */
     static final String SOME = "?";
 
     public static final Scope EVERYTHING = new Scope(Rule.ALL, Rule.ALL);
@@ -15,7 +15,7 @@ public record Scope(String namespace, String service) {
         return new Scope(service.namespace(), service.service());
     }
 
-    /** Any service may have an instance in a zone. */
+    /** Returns the access scope of a status override. A zone maps to its whole namespace, because any service may have instances in it. */
     public static Scope of(OverrideScope scope) {
         return scope.map(instance -> of(instance.service()), Scope::of, zone -> new Scope(zone.namespace(), Rule.ALL));
     }

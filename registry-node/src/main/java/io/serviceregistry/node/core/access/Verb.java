@@ -3,7 +3,7 @@ package io.serviceregistry.node.core.access;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a rule allows; none includes another. The numbers are those of the schemas. */
+/** A kind of operation that an access rule allows. No verb implies another. */
 public enum Verb {
     DISCOVER(1),
     REGISTER(2),
@@ -16,12 +16,12 @@ public enum Verb {
         this.number = number;
     }
 
-    /** The number in schemas. */
+    /** Returns the verb's number in the protobuf schemas. */
     public int number() {
         return number;
     }
 
-    /** The verb of a number in a schema. */
+    /** Returns the verb with the given protobuf number, or empty if there is none. */
     public static Optional<Verb> find(int number) {
         return Stream.of(values()).filter(verb -> verb.number == number).findAny();
     }

@@ -1,6 +1,6 @@
 /**
- * Who may do what. Rights only allow: there are no rules that deny, no order and no roles. One function, {@code Access.rightsOf}, serves
- * writes when they are applied, reads by their view, and watches by what they show.
+ * Access control. Grants only allow: there are no deny rules, no precedence and no roles. {@code Access.rightsOf} authorizes writes when
+ * they are applied, reads against the view that serves them, and watches against the state that they deliver.
  */
 @NullMarked
 package io.serviceregistry.node.core.access;

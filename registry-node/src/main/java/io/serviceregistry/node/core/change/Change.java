@@ -6,10 +6,10 @@ import io.serviceregistry.node.core.model.InstanceView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance before and after a command.
+ * The state of one instance before and after a command.
  *
- * @param before null when it was not there
- * @param after null when it is gone
+ * @param before null if the instance did not exist
+ * @param after null if the instance was removed
  */
 public record Change(
         InstanceKey key,

@@ -1,6 +1,4 @@
-/**
- * What a command changed, for watchers: every change of the catalog with the instance before and after it.
- */
+/** Change events for watches: each change to the catalog, with the instance's state before and after it. */
 @NullMarked
 package io.serviceregistry.node.core.change;
 

@@ -3,9 +3,7 @@ package io.serviceregistry.node.core.command;
 import io.serviceregistry.node.core.model.ClusterSettings;
 import io.serviceregistry.node.core.model.Fingerprint;
 
-/**
- * Takes over the leader's settings, so that every node decides by the same ones.
- */
+/** Replicates the leader's cluster settings, so that all nodes apply commands with the same settings. */
 public record AdoptSettings(ClusterSettings settings) implements Command {
     @Override
     public <R> R accept(Visitor<R> visitor) {

@@ -2,9 +2,7 @@ package io.serviceregistry.node.core.command;
 
 import io.serviceregistry.node.core.model.Fingerprint;
 
-/**
- * Does nothing: its place in the log is what a read waits for.
- */
+/** A no-op command. A read waits until it has been applied, and then sees all earlier writes. */
 public record Barrier() implements Command {
     @Override
     public <R> R accept(Visitor<R> visitor) {

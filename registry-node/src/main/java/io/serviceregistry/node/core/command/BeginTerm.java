@@ -3,9 +3,9 @@ package io.serviceregistry.node.core.command;
 import io.serviceregistry.node.core.model.Fingerprint;
 
 /**
- * Starts a leader's term: from here its grace runs, and only from here its expiries count.
+ * Marks the start of a leader's term, and starts the lease grace period. The leader cannot expire leases until this command is applied.
  *
- * @param proposerTerm the leader's term; in an entry of another term the command does nothing
+ * @param proposerTerm the leader's term; the command is ignored in a log entry of another term
  */
 public record BeginTerm(long proposerTerm) implements Command {
     @Override

@@ -7,9 +7,7 @@ import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.OverrideScope;
 
-/**
- * Lifts the override of a scope; those of other scopes that its instances are in stay.
- */
+/** Removes the status override of one scope. Overrides of other scopes that cover the same instances remain. */
 public record ClearOverride(OverrideScope scope) implements Command {
     @Override
     public int requiredLevel() {

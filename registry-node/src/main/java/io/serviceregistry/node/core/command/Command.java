@@ -6,8 +6,8 @@ import io.serviceregistry.node.core.model.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One decision in the log. Commands add themselves to a fingerprint, by which a repeated request is told from a
- * different one under the same id.
+ * A state machine command in the Raft log. A command's fingerprint distinguishes a retry from a different request that reuses the request
+ * id. Class names match the log schema and appear in the golden files.
  */
 public sealed interface Command extends Fingerprint.Part
         permits RegisterInstance,
@@ -30,7 +30,7 @@ public sealed interface Command extends Fingerprint.Part
                 SetClosed,
                 ReportCheck,
                 RemoveCritical {
-    /** The feature level since which it may be in the log: in a state below it is refused, for a member may not understand it. */
+    /** Returns the feature level that this command requires. Below that level it is rejected, because some member may not support it. */
     default int requiredLevel() {
         return FeatureLevel.FIRST;
     }
@@ -40,7 +40,7 @@ public sealed interface Command extends Fingerprint.Part
         return this;
     }
 
-    /** The right that its caller needs; null for a command that the nodes alone make. */
+    /** Returns the permission that the caller needs, or null for a command that only nodes issue. */
     default @Nullable Need need() {
         return null;
     }
@@ -48,7 +48,7 @@ public sealed interface Command extends Fingerprint.Part
     /** Calls the visitor's method for this command. */
     <R> R accept(Visitor<R> visitor);
 
-    /** One method for each command: the compiler sees to it that none is forgotten. */
+    /** A visitor with one method per command type, so that the compiler detects an unhandled command. */
     interface Visitor<R> {
         R register(RegisterInstance command);
 

@@ -5,15 +5,15 @@ import io.serviceregistry.node.core.model.StateReport;
 import java.util.List;
 
 /**
- * Lays the nodes' state digests at one log index side by side, so that every node sees who differs, itself included.
+ * Records the state digests of all voters at one log index, so that every node can determine which nodes have diverged, including itself.
  *
- * @param proposerTerm the term of the leader that gathered the reports; in an entry of another term the command does nothing
- * @param logIndex the index after which the digests were taken; not later than one compared before, nor than the entry
- *     itself, the command does nothing
- * @param reports one of each voter, in the order of the node ids
+ * @param proposerTerm the term of the leader that collected the digests; the command is ignored in a log entry of another term
+ * @param logIndex the index after which the digests were computed; the command is ignored unless it is above the last compared index and
+ *     below the index of the command's own entry
+ * @param reports one per voter, sorted by node id
  */
 public record CompareStates(long proposerTerm, long logIndex, List<StateReport> reports) implements Command {
-    /** Far more than a cluster has voters. */
+    /** Maximum number of digest reports per command; far more than a cluster has voters. */
     public static final int MAX_REPORTS = 32;
 
     public CompareStates {

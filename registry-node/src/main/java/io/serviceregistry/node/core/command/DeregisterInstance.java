@@ -6,9 +6,9 @@ import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.InstanceKey;
 
 /**
- * Removes an instance.
+ * Deregisters an instance.
  *
- * @param leaseId the lease that must hold it; {@link UpdateInstance#ANY} accepts every one
+ * @param leaseId the instance's expected lease id, or {@link UpdateInstance#ANY} to skip the check
  */
 public record DeregisterInstance(InstanceKey key, long leaseId) implements Command {
     @Override

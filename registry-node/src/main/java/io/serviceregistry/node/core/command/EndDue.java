@@ -3,9 +3,9 @@ package io.serviceregistry.node.core.command;
 import io.serviceregistry.node.core.model.Fingerprint;
 
 /**
- * Ends what is due by time, leases apart: overrides, holds and grants.
+ * Removes the status overrides, self-preservation periods and grants that have expired. Does not expire leases.
  *
- * @param proposerTerm the term in which the leader decided; in an entry of another term the command does nothing
+ * @param proposerTerm the proposing leader's term; the command is ignored in a log entry of another term
  */
 public record EndDue(long proposerTerm) implements Command {
     @Override

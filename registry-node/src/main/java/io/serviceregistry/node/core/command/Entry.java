@@ -3,24 +3,24 @@ package io.serviceregistry.node.core.command;
 import java.util.List;
 
 /**
- * What a proposer hands to the log at once.
+ * The payload of one Raft log entry: a batch of commands and a timestamp.
  *
- * @param proposerTerm the term in which it was built
+ * @param proposerTerm the term in which the entry was created
  * @param timeMillis the registry time
- * @param commands applied in this order; none when the entry only carries time
- * @param wallMillis dates the history, and decides nothing; 0 below {@code FeatureLevel.RIGHTS}
+ * @param commands the commands in apply order; empty if the entry only advances registry time
+ * @param wallMillis the wall-clock time, used only for timestamps in the change history; 0 below {@code FeatureLevel.RIGHTS}
  */
 public record Entry(long proposerTerm, long timeMillis, List<LoggedCommand> commands, long wallMillis) {
     public Entry {
         commands = List.copyOf(commands);
     }
 
-    /** Without a wall time. */
+    /** Creates an entry without a wall-clock time. */
     public Entry(long proposerTerm, long timeMillis, List<LoggedCommand> commands) {
         this(proposerTerm, timeMillis, commands, 0);
     }
 
-    /** What it says before its commands, at this place in the log. */
+    /** Returns the header of this entry at the given log position. */
     public EntryHeader header(long term, long logIndex) {
         return new EntryHeader(term, logIndex, proposerTerm, timeMillis, wallMillis);
     }

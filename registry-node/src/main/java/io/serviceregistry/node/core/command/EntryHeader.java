@@ -1,14 +1,14 @@
 package io.serviceregistry.node.core.command;
 
 /**
- * What an entry says before its commands.
+ * The log position and timestamps of a log entry.
  *
- * @param term the term under which the log holds it
- * @param proposerTerm the term in which its proposer built it; when it differs, the time does not count
- * @param timeMillis the registry time its proposer gave it
+ * @param term the Raft term of the entry
+ * @param proposerTerm the term in which the entry was created; if it differs from {@code term}, the entry does not advance registry time
+ * @param timeMillis the registry time assigned by the proposer
  */
 public record EntryHeader(long term, long logIndex, long proposerTerm, long timeMillis, long wallMillis) {
-    /** Without a wall time. */
+    /** Creates a header without a wall-clock time. */
     public EntryHeader(long term, long logIndex, long proposerTerm, long timeMillis) {
         this(term, logIndex, proposerTerm, timeMillis, 0);
     }

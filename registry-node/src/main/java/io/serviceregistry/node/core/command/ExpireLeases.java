@@ -5,13 +5,13 @@ import io.serviceregistry.node.core.model.LeaseRef;
 import java.util.List;
 
 /**
- * Lapses leases whose holders have gone silent, and removes instances that stayed lapsed.
+ * Expires leases that were not renewed in time, and removes expired instances whose removal delay has passed.
  *
- * <p>The leader proposes this; time never expires a lease by itself, because nodes do not share a clock. Each reference
- * names the lease and the renewal the leader saw. Apply checks again: a lease that was renewed earlier in the log, or
- * is not yet due at this entry's registry time, survives.
+ * <p>Only the leader proposes this command. A lease never expires without it, because nodes do not share a clock. Each reference carries
+ * the lease id and the renewal count that the leader saw. Apply checks each lease again, and skips it if it was renewed earlier in the log
+ * or is not yet due at the entry's registry time.
  *
- * @param proposerTerm the term in which the leader decided; in an entry of another term the command does nothing
+ * @param proposerTerm the proposing leader's term; the command is ignored in a log entry of another term
  */
 public record ExpireLeases(long proposerTerm, List<LeaseRef> leases) implements Command {
     public static final int MAX_LEASES = 1_000; // keeps one command far below the 1 MB entry limit

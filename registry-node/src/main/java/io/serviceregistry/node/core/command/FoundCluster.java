@@ -4,8 +4,8 @@ import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 
 /**
- * Gives the cluster its founding id, which tells its counters from those of any other cluster, including an earlier one with the same
- * cluster id. The founding id is also the next lease id. Does nothing if the cluster already has one.
+ * Sets the cluster's bootstrap id, which distinguishes its counters from those of any other cluster, including an earlier one with the same
+ * cluster id. The bootstrap id also becomes the next lease id. Does nothing if the cluster already has one.
  *
  * @param foundingId the proposed id; apply uses the next lease id instead if that is higher
  */

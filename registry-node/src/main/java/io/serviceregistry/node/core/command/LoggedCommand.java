@@ -4,12 +4,12 @@ import io.serviceregistry.node.core.access.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command with what every command has.
+ * A command together with its request id, deadline and caller, as stored in the log.
  *
- * @param request the request it comes from; null for commands that may be repeated without harm
- * @param notAfterMillis refused at a later registry time, so that a message delayed in a stopped node does not come back
- *     from the dead; {@link #NO_LIMIT} means never
- * @param caller who asks; null for the nodes themselves, and below {@code FeatureLevel.RIGHTS}
+ * @param request the id used for deduplication, or null for a command that is safe to repeat
+ * @param notAfterMillis the registry time after which the command is rejected, so that a request delayed in a paused node cannot take
+ *     effect much later; {@link #NO_LIMIT} for no deadline
+ * @param caller the caller, or null for a command issued by a node and below {@code FeatureLevel.RIGHTS}
  */
 public record LoggedCommand(
         @Nullable RequestId request,
@@ -18,12 +18,12 @@ public record LoggedCommand(
         @Nullable Identity caller) {
     public static final long NO_LIMIT = 0;
 
-    /** Without a caller. */
+    /** Creates a logged command without a caller. */
     public LoggedCommand(@Nullable RequestId request, long notAfterMillis, Command command) {
         this(request, notAfterMillis, command, null);
     }
 
-    /** A command of the nodes themselves. */
+    /** Wraps a command issued by a node, which has no request id, deadline or caller. */
     public static LoggedCommand internal(Command command) {
         return new LoggedCommand(null, NO_LIMIT, command);
     }

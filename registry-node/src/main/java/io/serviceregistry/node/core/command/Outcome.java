@@ -3,17 +3,17 @@ package io.serviceregistry.node.core.command;
 import io.serviceregistry.node.core.model.Fingerprint;
 import java.util.List;
 
-/** What a command came to, the same on every node. A rejection is an answer, not an exception. */
+/** The outcome of applying a command, identical on every node. A rejection is returned as a value, not thrown. */
 public sealed interface Outcome extends Fingerprint.Part {
-    /** Done, with nothing more to say. */
+    /** The outcome of a successful command that returns no data. */
     Outcome DONE = new Done();
 
-    /** A refusal without a detail. */
+    /** Returns a rejection without a detail value. */
     static Outcome rejected(Rejection reason) {
         return new Rejected(reason, 0);
     }
 
-    /** A lease was granted. */
+    /** The instance was registered and granted a lease. */
     record Registered(long leaseId) implements Outcome {
         @Override
         public void addTo(Fingerprint fingerprint) {
@@ -21,7 +21,7 @@ public sealed interface Outcome extends Fingerprint.Part {
         }
     }
 
-    /** The instance has this revision now. */
+    /** The update succeeded, and the instance now has the given revision. */
     record Updated(long modifiedRevision) implements Outcome {
         @Override
         public void addTo(Fingerprint fingerprint) {
@@ -29,7 +29,7 @@ public sealed interface Outcome extends Fingerprint.Part {
         }
     }
 
-    /** Done. */
+    /** The command succeeded and returns no data. */
     record Done() implements Outcome {
         @Override
         public void addTo(Fingerprint fingerprint) {
@@ -37,7 +37,7 @@ public sealed interface Outcome extends Fingerprint.Part {
         }
     }
 
-    /** Refused; what {@code detail} holds is said at the reason. */
+    /** The command was rejected. Each {@link Rejection} documents the meaning of {@code detail}. */
     record Rejected(Rejection reason, long detail) implements Outcome {
         @Override
         public void addTo(Fingerprint fingerprint) {
@@ -46,11 +46,12 @@ public sealed interface Outcome extends Fingerprint.Part {
     }
 
     /**
-     * Leases were renewed, all that are not listed in {@code replaced} or {@code unknown}. The lists ascend.
+     * The outcome of a batch of renewals. All leases were renewed except those in {@code replaced} and {@code unknown}. Each list is
+     * sorted.
      *
-     * @param recovered had lapsed and are alive again
-     * @param replaced a newer registration holds the instance: final
-     * @param unknown removed, or never granted
+     * @param recovered leases that had expired and are live again
+     * @param replaced leases that a newer registration of the instance has replaced; they can never be renewed again
+     * @param unknown leases that were removed or never granted
      */
     record Renewed(List<Long> recovered, List<Long> replaced, List<Long> unknown) implements Outcome {
         public Renewed {

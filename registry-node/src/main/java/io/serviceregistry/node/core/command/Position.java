@@ -1,10 +1,10 @@
 package io.serviceregistry.node.core.command;
 
 /**
- * Where a command took effect.
+ * The position in the log at which a command was applied.
  *
- * @param revision the revision right after it
- * @param commandIndex its place in its entry, from 0
- * @param timeMillis the registry time of its entry
+ * @param revision the revision immediately after the command
+ * @param commandIndex the zero-based index of the command in its log entry
+ * @param timeMillis the registry time of the log entry
  */
 public record Position(long revision, long logIndex, int commandIndex, long timeMillis) {}

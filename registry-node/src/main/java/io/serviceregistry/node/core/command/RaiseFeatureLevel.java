@@ -3,10 +3,10 @@ package io.serviceregistry.node.core.command;
 import io.serviceregistry.node.core.model.Fingerprint;
 
 /**
- * Raises the feature level: from the next command on the cluster may use what belongs to it.
+ * Raises the cluster's feature level. The new level applies from the next command.
  *
- * @param proposerTerm the term of the leader that asked the voters; in an entry of another term the command does nothing
- * @param level the new level; not above the present one, the command does nothing
+ * @param proposerTerm the term of the leader that queried the voters' levels; the command is ignored in a log entry of another term
+ * @param level the new level; the command is ignored unless it is above the current level
  */
 public record RaiseFeatureLevel(long proposerTerm, int level) implements Command {
     @Override

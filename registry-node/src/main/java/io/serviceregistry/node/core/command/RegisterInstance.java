@@ -9,27 +9,27 @@ import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Origin;
 
 /**
- * Registers an instance: grants a lease and fences the holder of the former one.
+ * Registers an instance: grants a new lease and fences the instance's previous lease.
  *
- * @param condition when to refuse
- * @param previousLeaseId the caller's former lease with {@link Condition#PREVIOUS_LEASE}, else 0
- * @param expectedRevision the instance must be there with this revision; 0 asks for nothing. Ignored below
+ * @param condition the precondition of the registration
+ * @param previousLeaseId the caller's previous lease if the condition is {@link Condition#PREVIOUS_LEASE}, otherwise 0
+ * @param expectedRevision the revision at which the instance must exist, or 0 to skip the check. Ignored below
  *     {@link FeatureLevel#CONDITIONAL_REGISTRATION}
  */
 public record RegisterInstance(InstanceSpec spec, Condition condition, long previousLeaseId, long expectedRevision)
         implements Command {
-    /** Whatever revision the instance has. */
+    /** Creates a registration without an expected revision. */
     public RegisterInstance(InstanceSpec spec, Condition condition, long previousLeaseId) {
         this(spec, condition, previousLeaseId, 0);
     }
 
-    /** When to refuse. */
+    /** The precondition of a registration. */
     public enum Condition {
-        /** Never: take the instance over. */
+        /** Registers unconditionally, replacing any existing registration of the instance. */
         NONE(0),
-        /** When the instance is there, lapsed or not. */
+        /** Rejects the registration if the instance exists, even if its lease has expired. */
         IF_ABSENT(1),
-        /** When a newer lease than the caller's former one was granted. */
+        /** Rejects the registration if a newer lease has replaced the caller's previous lease. */
         PREVIOUS_LEASE(2);
 
         private final int number;
@@ -38,7 +38,7 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
             this.number = number;
         }
 
-        /** A number that never changes, for fingerprints. */
+        /** Returns the stable number that represents this condition in fingerprints. */
         int number() {
             return number;
         }

@@ -1,44 +1,44 @@
 package io.serviceregistry.node.core.command;
 
-/** Why a command was refused. The numbers are those of the public ErrorReason and of the snapshot. */
+/** The reason why a command was rejected. The numbers match the public {@code ErrorReason} and are stored in snapshots. */
 public enum Rejection {
     INSTANCE_NOT_FOUND(2),
-    /** Detail: the lease that holds the instance. */
+    /** The instance is already registered. The detail is its lease id. */
     INSTANCE_EXISTS(3),
-    /** Detail: the lease that holds the instance, or 0 when it is gone since. */
+    /** A newer registration replaced the lease. The detail is the instance's current lease id, or 0 if the instance no longer exists. */
     LEASE_REPLACED(4),
     LEASE_UNKNOWN(5),
-    /** Detail: the instance's revision. */
+    /** The instance does not have the expected revision. The detail is its current revision. */
     REVISION_MISMATCH(6),
-    /** Detail: the limit. */
+    /** The service has reached its instance limit. The detail is the limit. */
     TOO_MANY_INSTANCES(7),
-    /** Detail: the limit. */
+    /** The table of request outcomes kept for deduplication is full. The detail is the limit. */
     TOO_MANY_REQUESTS_REMEMBERED(8),
     REQUEST_TOO_OLD(9),
-    /** Detail: the registry time the command was good for. */
+    /** The command reached apply after its deadline. The detail is the deadline, in registry time. */
     DEADLINE_PASSED(10),
     REQUEST_ID_REUSED(18),
-    /** Detail: the limit. */
+    /** The registry has reached its limit of instances, or of status overrides on single instances. The detail is the limit. */
     REGISTRY_FULL(20),
     OVERRIDE_NOT_FOUND(21),
     SERVICE_NOT_HELD(22),
-    /** Detail: the limit. */
+    /** The limit of status overrides on services and zones is reached. The detail is the limit. */
     TOO_MANY_OVERRIDES(30),
-    /** Detail: the level that the command needs. */
+    /** The cluster's feature level is too low for the command. The detail is the required level. */
     FEATURE_LEVEL_TOO_LOW(31),
-    /** Detail: 1 when an earlier attempt of the request is remembered, else 0. */
+    /** The caller's token is invalid. The detail is 1 if the outcome of an earlier attempt of the request is stored, otherwise 0. */
     UNAUTHENTICATED(32),
-    /** Detail: as of {@link #UNAUTHENTICATED}. */
+    /** The caller lacks the required permission. The detail is the same as for {@link #UNAUTHENTICATED}. */
     PERMISSION_DENIED(33),
-    /** Of renewals, which their node then judges again. */
+    /** Permissions changed after a node authorized a batch of renewals. The node then authorizes them again. */
     PERMISSION_CHANGED(34),
     GRANT_NOT_FOUND(35),
     TOKEN_EXISTS(36),
-    /** Detail: the limit. */
+    /** The limit of grants is reached. The detail is the limit. */
     TOO_MANY_GRANTS(37),
-    /** Or the check has another probe than the one that was run. */
+    /** The health check does not exist, or its probe is no longer the one that was run. */
     CHECK_NOT_FOUND(38),
-    /** A probe has no endpoint, or a hidden value that stands for none. */
+    /** A probe's endpoint does not exist, or a header has the redaction placeholder and there is no stored value to substitute. */
     PROBE_REFUSED(39);
 
     private final int number;
@@ -47,12 +47,12 @@ public enum Rejection {
         this.number = number;
     }
 
-    /** True when it is the caller who is refused, whatever his command. */
+    /** Returns true if the caller failed authentication or authorization. */
     public boolean isDenial() {
         return this == UNAUTHENTICATED || this == PERMISSION_DENIED;
     }
 
-    /** The number in schemas. */
+    /** Returns the reason's number in the protobuf schemas. */
     public int number() {
         return number;
     }

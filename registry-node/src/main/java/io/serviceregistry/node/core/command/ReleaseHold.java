@@ -5,9 +5,7 @@ import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.ServiceKey;
 
-/**
- * Ends the storm governor's hold of a service.
- */
+/** Ends self-preservation for a service. */
 public record ReleaseHold(ServiceKey service) implements Command {
     @Override
     public Need need() {

@@ -5,11 +5,12 @@ import io.serviceregistry.node.core.model.Fingerprint;
 import java.util.List;
 
 /**
- * Removes instances with a check that has been critical for as long as it may.
+ * Removes instances with a health check that has been critical for its whole removal delay.
  *
- * <p>The leader proposes this. Apply checks again: an instance that has passed or registered since, or whose service is held, stays.
+ * <p>Only the leader proposes this command. Apply checks each instance again, and keeps it if the check has passed or the instance has
+ * re-registered since, or if its service is in self-preservation.
  *
- * @param proposerTerm the term in which the leader decided; in an entry of another term the command does nothing
+ * @param proposerTerm the proposing leader's term; the command is ignored in a log entry of another term
  */
 public record RemoveCritical(long proposerTerm, List<Long> leaseIds) implements Command {
     public static final int MAX_LEASES = ExpireLeases.MAX_LEASES;

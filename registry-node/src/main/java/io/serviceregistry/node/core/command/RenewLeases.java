@@ -5,26 +5,26 @@ import io.serviceregistry.node.core.model.Fingerprint;
 import java.util.Arrays;
 
 /**
- * Renews leases: everything that arrived at one node in one tick.
+ * Renews a batch of leases: all renewals that one node received in one tick.
  *
- * <p>Not a record, because its ids are an array: there may be tens of thousands, many times a second.
+ * <p>This is not a record because it stores the ids in an array: there can be tens of thousands, many times per second.
  */
 public final class RenewLeases implements Command {
-    /** With differences of up to five bytes each, keeps the command at half of the 1 MB entry limit. */
+    /** Maximum number of leases per command. With deltas of up to five bytes each, a command fills half of the 1 MB entry limit. */
     public static final int MAX_LEASES = 100_000;
 
-    /** For {@link #rightsBefore}: whatever the rights are. */
+    /** The value of {@link #rightsBefore} that skips the check for changed permissions. */
     public static final long ANY_RIGHTS = 0;
 
     private final long[] leaseIds;
     private final long rightsBefore;
 
-    /** Renews the given leases, ascending and different; the array is the command's own from now on. */
+    /** Creates a command for the given lease ids, which must be strictly ascending. Takes ownership of the array. */
     public RenewLeases(long[] leaseIds) {
         this(leaseIds, ANY_RIGHTS);
     }
 
-    /** The same, unless rights have changed. */
+    /** Creates a command that is rejected if the access policy changed at or after the given revision. */
     public RenewLeases(long[] leaseIds, long rightsBefore) {
         if (leaseIds.length > MAX_LEASES) {
             throw new IllegalArgumentException("leaseIds.length: " + leaseIds.length + " (expected: <= 100000)");
@@ -40,8 +40,8 @@ public final class RenewLeases implements Command {
     }
 
     /**
-     * The command names no callers: their node has judged them, by rights that changed last before this revision. Apply refuses it when they
-     * have changed since.
+     * Returns the revision before which the access policy must have last changed. The command carries no callers: the receiving node has
+     * authorized them, and apply rejects the command if the policy has changed since.
      */
     public long rightsBefore() {
         return rightsBefore;
@@ -52,12 +52,11 @@ public final class RenewLeases implements Command {
         return rightsBefore == ANY_RIGHTS ? FeatureLevel.FIRST : FeatureLevel.RIGHTS;
     }
 
-    /** How many leases. */
+    /** Returns the number of leases. */
     public int size() {
         return leaseIds.length;
     }
 
-    /** The lease at a place, 0..size()-1. */
     public long leaseId(int index) {
         return leaseIds[index];
     }

@@ -10,10 +10,10 @@ import io.serviceregistry.node.core.model.Probe;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the result of one check that exists. Without a caller it is what the cluster found, and needs no right.
+ * Sets the result of an existing health check. Without a caller, the result comes from the cluster's own probe and needs no permission.
  *
- * @param leaseId the lease that must hold the instance; {@link UpdateInstance#ANY} accepts every one
- * @param probe the probe that was run, which the check must still have; null accepts every check
+ * @param leaseId the instance's expected lease id, or {@link UpdateInstance#ANY} to accept any lease
+ * @param probe the probe that was run, which the check must still have, or null to accept any check
  */
 public record ReportCheck(
         InstanceKey key,

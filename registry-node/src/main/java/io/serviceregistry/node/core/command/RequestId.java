@@ -1,11 +1,11 @@
 package io.serviceregistry.node.core.command;
 
 /**
- * Identifies one mutating request over all its attempts.
+ * The idempotency key of a write request, identical across its retries.
  *
- * @param sequence the client's number of the request, from 1
- * @param lowestUnanswered lower sequences of this client may be forgotten
- * @param issuedAtMillis the registry time of the first attempt; {@link #ISSUED_UNKNOWN} when the client knew none
+ * @param sequence the client's sequence number for the request, starting at 1
+ * @param lowestUnanswered the lowest sequence number for which the client awaits a response; outcomes of lower ones may be discarded
+ * @param issuedAtMillis the registry time of the first attempt, or {@link #ISSUED_UNKNOWN} if the client had none
  */
 public record RequestId(String clientId, long sequence, long lowestUnanswered, long issuedAtMillis) {
     public static final long ISSUED_UNKNOWN = 0;

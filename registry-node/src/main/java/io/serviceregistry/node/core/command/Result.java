@@ -1,4 +1,4 @@
 package io.serviceregistry.node.core.command;
 
-/** What a command came to and where. A repeated request gets the result of its first attempt. */
+/** The outcome of a command and the log position at which it was applied. A retry receives the result of the first attempt. */
 public record Result(Position position, Outcome outcome) {}

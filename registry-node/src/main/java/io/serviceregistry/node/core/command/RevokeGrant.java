@@ -4,7 +4,7 @@ import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 
-/** Takes a grant away; a token is void with it. */
+/** Revokes a principal's grant. If the principal is a token, the token becomes invalid. */
 public record RevokeGrant(String who) implements Command {
     @Override
     public int requiredLevel() {

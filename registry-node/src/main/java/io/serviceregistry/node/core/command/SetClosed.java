@@ -4,7 +4,7 @@ import io.serviceregistry.node.core.access.Need;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 
-/** Closes the registry, so that callers need rights, or opens it. */
+/** Turns enforcement of access control on or off. */
 public record SetClosed(boolean closed) implements Command {
     @Override
     public int requiredLevel() {

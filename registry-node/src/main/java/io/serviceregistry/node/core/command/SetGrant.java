@@ -8,11 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets or replaces the grant of a caller.
+ * Creates or replaces a principal's grant.
  *
- * @param note null leaves it as it was
- * @param expiresAfterMillis 0 means never; null leaves it as it was
- * @param tokenHash of a new token; else empty
+ * @param note null keeps the current note
+ * @param expiresAfterMillis 0 for no expiry; null keeps the current expiry
+ * @param tokenHash the hash of a new token, otherwise empty
  */
 public record SetGrant(
         String who,

@@ -9,9 +9,9 @@ import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.Status;
 
 /**
- * Sets or replaces the override of a scope, whether anything is registered there or not.
+ * Sets or replaces the status override of an instance, service or zone, even if no instance is registered there.
  *
- * @param expiresAfterMillis the time until it ends by itself; 0 means never
+ * @param expiresAfterMillis the time until the override expires, or 0 for no expiry
  */
 public record SetOverride(OverrideScope scope, Status status, String reason, String owner, long expiresAfterMillis)
         implements Command {

@@ -14,10 +14,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes what an instance says of itself. Null, and a weight of {@link #KEEP_WEIGHT}, leave things as they are.
+ * Updates fields of a registered instance. Null fields, and a weight of {@link #KEEP_WEIGHT}, keep the current value.
  *
- * @param leaseId the lease that must hold the instance; {@link #ANY} accepts every one
- * @param expectedRevision the instance's revision that the caller saw; {@link #ANY} accepts every one
+ * @param leaseId the instance's expected lease id, or {@link #ANY} to skip the check
+ * @param expectedRevision the instance's expected revision, or {@link #ANY} to skip the check
  */
 public record UpdateInstance(
         InstanceKey key,
@@ -32,7 +32,7 @@ public record UpdateInstance(
     public static final long ANY = 0;
     public static final int KEEP_WEIGHT = 0;
 
-    /** One that leaves the origin. */
+    /** Creates an update that keeps the instance's origin. */
     public UpdateInstance(
             InstanceKey key,
             long leaseId,
@@ -44,7 +44,7 @@ public record UpdateInstance(
         this(key, leaseId, expectedRevision, status, metadata, checks, weight, null);
     }
 
-    /** What the instance says of itself after this command. */
+    /** Returns the given spec with this update applied. */
     public InstanceSpec appliedTo(InstanceSpec spec) {
         InstanceSpec result = spec;
         result = status == null ? result : result.withStatus(status);
@@ -74,7 +74,7 @@ public record UpdateInstance(
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(3).add(key).add(leaseId).add(expectedRevision).add(weight);
         fingerprint.add(status == null ? 0 : status.number());
-        // Whether a list is there is said first: an empty one and none are not the same.
+        // Add the presence flags first, because an empty collection differs from an absent one.
         fingerprint.add(metadata != null).add(checks != null);
         if (metadata != null) {
             fingerprint.add(metadata.size());

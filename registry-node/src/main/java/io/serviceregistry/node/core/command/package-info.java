@@ -1,6 +1,6 @@
 /**
- * The decisions that the log holds, and what each came to. A new decision is a record here, a case of {@code
- * Command.Visitor}, and a method of the state.
+ * The commands stored in the Raft log, and their outcomes. A new command needs a record here, a method in {@code Command.Visitor}, and its
+ * implementation in the state machine.
  */
 @NullMarked
 package io.serviceregistry.node.core.command;

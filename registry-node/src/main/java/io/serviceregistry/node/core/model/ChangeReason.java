@@ -1,6 +1,9 @@
 package io.serviceregistry.node.core.model;
 
-/** Why an instance changed. The numbers are those of the public schema and of the snapshot. */
+/**
+ * The reason why an instance changed. {@code LAPSED} means that its lease expired, {@code EXPIRED} that the registry removed it, and
+ * {@code HELD} that self-preservation started or ended. The numbers match the public schema and are stored in snapshots.
+ */
 public enum ChangeReason {
     REGISTERED(1),
     REPLACED(2),
@@ -18,7 +21,7 @@ public enum ChangeReason {
         this.number = number;
     }
 
-    /** The number in schemas. */
+    /** Returns the reason's number in the protobuf schemas. */
     public int number() {
         return number;
     }

@@ -3,11 +3,11 @@ package io.serviceregistry.node.core.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named check of an instance and what it last said.
+ * A named health check of an instance, with its latest result.
  *
- * @param probe how the cluster runs it; null when the owner does
- * @param removeAfterMillis the instance is removed once the check has been critical so long; or {@link #NEVER_REMOVE}
- * @param sinceMillis the registry time of the last change of status, set by apply; {@link #UNDATED} in commands, and when that was
+ * @param probe the probe that the cluster runs, or null if the registrant reports the results
+ * @param removeAfterMillis how long the check may be critical before the instance is removed, or {@link #NEVER_REMOVE}
+ * @param sinceMillis the registry time of the last status change, set by apply; {@link #UNDATED} in commands, and if the change happened
  *     below {@link FeatureLevel#PROBES}
  */
 public record Check(
@@ -20,38 +20,38 @@ public record Check(
     public static final long NEVER_REMOVE = 0;
     public static final long UNDATED = 0;
 
-    /** The time that an owner gets to find a new leader and report: twice the usual interval of heartbeats in other protocols. */
+    /** Time allowed for a client to find a new leader and report a result: twice the usual heartbeat interval of other protocols. */
     private static final long TIME_TO_REPORT_MILLIS = 60_000;
 
-    /** One that its owner reports, and that removes nothing. */
+    /** Creates a check that has no probe and never removes its instance. */
     public Check(String name, CheckStatus status, String output) {
         this(name, status, output, null, NEVER_REMOVE, UNDATED);
     }
 
-    /** The same check with a result of this moment. */
+    /** Returns a copy with a new result. The timestamp changes only if the status does. */
     public Check reported(CheckStatus newStatus, String newOutput, long nowMillis) {
         return new Check(
                 name, newStatus, newOutput, probe, removeAfterMillis, newStatus == status ? sinceMillis : nowMillis);
     }
 
-    /** The same check with another date. */
+    /** Returns a copy with the given time of the last status change. */
     public Check since(long timeMillis) {
         return new Check(name, status, output, probe, removeAfterMillis, timeMillis);
     }
 
-    /** True when this is its probe: whole, or as readers see it. */
+    /** Returns true if the given probe equals this check's probe, with or without its header values redacted. */
     public boolean hasProbe(Probe other) {
         return probe != null && (probe.equals(other) || probe.withoutSecrets().equals(other));
     }
 
-    /** True while it is on its way to removing its instance. */
+    /** Returns true if the check is critical and will remove its instance unless it recovers. */
     public boolean threatens() {
         return status == CheckStatus.CRITICAL && removeAfterMillis != NEVER_REMOVE;
     }
 
     /**
-     * When a check that threatens removes its instance. A new registration has the whole time again. And no result could be logged
-     * while nobody led, so the check gets its chance to pass after a new leader's grace.
+     * Returns the registry time at which this critical check removes its instance. Re-registering restarts the delay. No result can be
+     * logged while there is no leader, so the check also gets enough time to pass after a new leader's grace period.
      */
     long removesAtMillis(long registeredAtMillis, long graceUntilMillis) {
         long fromMillis = Math.max(sinceMillis, registeredAtMillis);
@@ -60,7 +60,7 @@ public record Check(
         return Math.max(fromMillis + removeAfterMillis, Math.max(fromMillis, graceUntilMillis) + chanceMillis);
     }
 
-    /** True when it has nothing that came with {@link FeatureLevel#PROBES}. */
+    /** Returns true if the check uses none of the fields added in {@link FeatureLevel#PROBES}. */
     public boolean isPlain() {
         return probe == null && removeAfterMillis == NEVER_REMOVE && sinceMillis == UNDATED;
     }
@@ -69,7 +69,8 @@ public record Check(
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(name).add(status.number()).add(output);
         if (!isPlain()) {
-            // Whatever follows a plain check begins with a length or a TTL, never below 0.
+            // The -1 marker is unambiguous: a check without these fields is followed by a length or a TTL, never by a
+            // negative value.
             fingerprint.add(-1).add(removeAfterMillis).add(sinceMillis).add(probe != null);
         }
         if (probe != null) {

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.model;
 
-/** The result of a check. The numbers are those of the log's format. */
+/** The result of a health check. */
 public enum CheckStatus {
     PASSING(1),
     WARNING(2),
@@ -12,7 +12,7 @@ public enum CheckStatus {
         this.number = number;
     }
 
-    /** The number in the log. */
+    /** Returns the status's number in the log format. */
     public int number() {
         return number;
     }

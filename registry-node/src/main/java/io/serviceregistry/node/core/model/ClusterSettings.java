@@ -1,15 +1,16 @@
 package io.serviceregistry.node.core.model;
 
 /**
- * Settings that decide in apply. They travel in the log, so that every node decides alike whatever its own
- * configuration says.
+ * Settings that affect how commands are applied. They are replicated through the log, so all nodes use the same values regardless of their
+ * local configuration.
  *
- * @param graceMillis the time after a change of leader in which no lease lapses that was alive before it
- * @param requestWindowMillis how long, at least, outcomes are kept for repeated requests
- * @param maxRememberedRequests the most clients and outcomes kept
- * @param stormPercent a service is held only when it loses more than this share of its instances; 100 turns it off
- * @param stormMinLapses a service is never held for fewer lapses: of its place, and below {@link FeatureLevel#SILENT_PLACES} of its own
- * @param maxHoldMillis the longest hold
+ * @param graceMillis the grace period after a leader change, which delays the expiry of leases
+ * @param requestWindowMillis the minimum time for which outcomes are kept to deduplicate retries
+ * @param maxRememberedRequests the maximum total number of client sessions and outcomes kept for deduplication
+ * @param stormPercent the percentage of its instances that a service must lose, and exceed, to enter self-preservation; 100 disables it
+ * @param stormMinLapses the minimum number of expired leases that triggers self-preservation: per zone or in the whole registry, or per
+ *     service below {@link FeatureLevel#SILENT_PLACES}
+ * @param maxHoldMillis the maximum duration of self-preservation
  */
 public record ClusterSettings(
         long graceMillis,

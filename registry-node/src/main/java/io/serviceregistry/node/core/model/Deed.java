@@ -1,12 +1,12 @@
 package io.serviceregistry.node.core.model;
 
 /**
- * A change of an instance and who made it, as the history keeps it.
+ * An entry in the change history: one change to an instance, and the caller that made it.
  *
- * @param number its place in the history
- * @param wallMillis by the leader's clock; 0 when the entry did not say
- * @param caller empty when the registry did it
- * @param detail what changed, for people
+ * @param number the sequence number in the history
+ * @param wallMillis the leader's wall-clock time, or 0 if the log entry had none
+ * @param caller empty if the registry made the change itself
+ * @param detail a human-readable description of the change
  */
 public record Deed(
         long number,

@@ -2,7 +2,7 @@ package io.serviceregistry.node.core.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** What callers should take an instance for. Declared from the best to the worst: an override can only go down this list. */
+/** The status of an instance as shown to clients. Constants are ordered from best to worst; a status override can only make it worse. */
 public enum EffectiveStatus {
     UP,
     WARN,
@@ -12,20 +12,20 @@ public enum EffectiveStatus {
     DOWN,
     LAPSED;
 
-    /** True when callers should call it. */
+    /** Returns true if an instance with this status should receive traffic. */
     public boolean healthy() {
         return this == UP || this == WARN;
     }
 
     /**
-     * The one status of an instance: a lapse counts most and nothing hides it; then what the instance reports and its
-     * checks say, lowered by the operator's override.
+     * Returns the effective status of an instance: {@code LAPSED} if its lease has expired, otherwise the worst of its reported status, its
+     * health check results and the status override.
      */
     public static EffectiveStatus of(Instance instance, @Nullable StatusOverride override) {
         return instance.lapsed() ? LAPSED : ofAlive(instance, override);
     }
 
-    /** The status an instance has, or had if it were not lapsed. */
+    /** Returns the effective status of an instance, ignoring whether its lease has expired. */
     static EffectiveStatus ofAlive(Instance instance, @Nullable StatusOverride override) {
         EffectiveStatus own = ofOwner(instance.spec());
         return override == null ? own : worse(own, override.status().effective());

@@ -1,32 +1,36 @@
 package io.serviceregistry.node.core.model;
 
 /**
- * How much of the log's language a cluster uses. The level is part of the replicated state and only ever rises, by a command that
- * the leader logs once all voters understand it: so all nodes change their ways at the same entry, whatever they run.
+ * Feature levels, which version the commands and behavior of the state machine. The level is part of the replicated state and only
+ * increases. The leader raises it with a command once all voters support it, so all nodes switch behavior at the same log entry, regardless
+ * of their software version.
  */
 public final class FeatureLevel {
-    /** Where every cluster begins: what logs meant before there were levels. */
+    /** The initial level of every cluster: the behavior from before feature levels were introduced. */
     public static final int FIRST = 1;
 
-    /** Since this level overrides may be on services and zones. */
+    /** The feature level that adds status overrides on services and zones. */
     public static final int WIDE_OVERRIDES = 2;
 
-    /** Since this level a service is held only where a whole place has fallen silent, and until enough of it lives again. */
+    /**
+     * The feature level from which a service enters self-preservation only if a whole zone, or the whole registry, stops renewing, and
+     * leaves it once enough of its instances are live.
+     */
     public static final int SILENT_PLACES = 3;
 
-    /** Since this level commands name their caller, grants judge them, and a history keeps who changed what. */
+    /** The feature level from which commands carry their caller, are authorized against grants, and are recorded in the change history. */
     public static final int RIGHTS = 4;
 
-    /** Since this level checks are dated, may have probes and may remove their instance; and an instance may have an origin. */
+    /** The feature level that adds timestamps, probes and removal delays to health checks, and protocol-specific data to instances. */
     public static final int PROBES = 5;
 
-    /** Since this level apply checks the expected revision of a registration. Lower levels log it, but ignore it. */
+    /** The feature level from which apply checks the expected revision of a registration. Lower levels log it, but ignore it. */
     public static final int CONDITIONAL_REGISTRATION = 6;
 
-    /** Since this level a cluster has a founding id, and counts its lease ids from it. */
+    /** The feature level from which a cluster has a bootstrap id, and allocates lease ids starting from it. */
     public static final int FOUNDING_ID = 6;
 
-    /** The highest level that this version understands. A level is never given another meaning. */
+    /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = CONDITIONAL_REGISTRATION;
 
     private FeatureLevel() {}

@@ -1,32 +1,29 @@
 package io.serviceregistry.node.core.model;
 
 /**
- * Mixes values into 64 bits, the same on every machine: the terms of the state digest.
+ * An incremental, platform-independent 64-bit hash. The state digest is a sum of such fingerprints.
  *
- * <p>A guard against divergence and corruption, not against forgery. Each value passes through the finalizer of
- * SplittableRandom (Steele, Lea and Flood, OOPSLA 2014), so that one changed bit changes about half of the result.
- * Strings and lists are preceded by their length, so that no two sequences of values read alike.
+ * <p>It detects divergence and corruption, but is not cryptographic. Each value passes through the finalizer of SplittableRandom (Steele,
+ * Lea and Flood, OOPSLA 2014), so that one changed bit changes about half of the result. Strings and lists are prefixed with their length,
+ * so that different sequences of values give different input.
  */
 public final class Fingerprint {
     private long hash;
 
-    /** Starts a fingerprint; {@code kind} keeps equal values of different kinds apart. */
+    /** Creates a fingerprint seeded with {@code kind}, so that equal values of different kinds hash differently. */
     public Fingerprint(int kind) {
         hash = mix(kind + 0x9E3779B97F4A7C15L);
     }
 
-    /** Adds a number. */
     public Fingerprint add(long value) {
         hash = mix(hash * 0x9E3779B97F4A7C15L + value);
         return this;
     }
 
-    /** Adds a truth value. */
     public Fingerprint add(boolean value) {
         return add(value ? 1 : 0);
     }
 
-    /** Adds a text. */
     public Fingerprint add(String value) {
         add(value.length());
         long packed = 0;
@@ -42,13 +39,12 @@ public final class Fingerprint {
         return held == 0 ? this : add(packed);
     }
 
-    /** Adds a value with parts of its own. */
     public Fingerprint add(Part value) {
         value.addTo(this);
         return this;
     }
 
-    /** Adds the number of the values, then each. */
+    /** Adds the number of values to the hash, and then each value. */
     public Fingerprint addAll(Iterable<? extends Part> values, int size) {
         add(size);
         for (Part value : values) {
@@ -57,7 +53,7 @@ public final class Fingerprint {
         return this;
     }
 
-    /** The fingerprint of what was added so far. */
+    /** Returns the hash of the values added so far. */
     public long value() {
         return hash;
     }
@@ -68,7 +64,7 @@ public final class Fingerprint {
         return b ^ (b >>> 31);
     }
 
-    /** A value that adds itself, every field of it. */
+    /** A value that can be added to a fingerprint. */
     public interface Part {
         /** Adds every field of this value to {@code fingerprint}. */
         void addTo(Fingerprint fingerprint);

@@ -1,14 +1,14 @@
 package io.serviceregistry.node.core.model;
 
 /**
- * One registered instance, a value: every change makes a new one.
+ * A registered service instance. Immutable.
  *
  * @param leaseId the lease of this registration
  * @param registeredRevision the revision at which the lease was granted
- * @param modifiedRevision the revision of the last change; renewals are none
- * @param reason why it last changed
- * @param lapses how often this lease has lapsed
- * @param lapsedAtMillis the registry time of the lapse while it is lapsed, else {@link #NOT_LAPSED}
+ * @param modifiedRevision the revision of the last change; an ordinary renewal is not a change
+ * @param reason the reason for the last change
+ * @param lapses the number of times that this lease has expired
+ * @param lapsedAtMillis the registry time at which the lease expired, or {@link #NOT_LAPSED} if it is live
  */
 public record Instance(
         InstanceSpec spec,
@@ -24,30 +24,29 @@ public record Instance(
     public static final long NOT_LAPSED = -1;
     public static final long NO_REMOVAL = Long.MAX_VALUE;
 
-    /** A new registration. */
+    /** Returns a newly registered instance. */
     public static Instance registered(InstanceSpec spec, long leaseId, Moment at, ChangeReason reason) {
         return new Instance(
                 spec, leaseId, at.revision(), at.revision(), at.timeMillis(), at.timeMillis(), reason, 0, NOT_LAPSED);
     }
 
-    /** Which instance. */
     public InstanceKey key() {
         return spec.key();
     }
 
-    /** True while the lease is lapsed. */
+    /** Returns true if the lease has expired and has not been renewed since. */
     public boolean lapsed() {
         return lapsedAtMillis != NOT_LAPSED;
     }
 
-    /** True when it has been lapsed for as long as it may. */
+    /** Returns true if the lease has expired and the instance's removal delay has passed. */
     public boolean isRemovableAt(long nowMillis) {
         return lapsed()
                 && spec.removeAfterMillis() != InstanceSpec.NEVER_REMOVE
                 && lapsedAtMillis + spec.removeAfterMillis() <= nowMillis;
     }
 
-    /** The registry time from which a critical check removes it; {@link #NO_REMOVAL} while none threatens. */
+    /** Returns the registry time at which a critical health check removes the instance, or {@link #NO_REMOVAL} if no removal is pending. */
     public long criticalRemovalAtMillis(long graceUntilMillis) {
         return spec.checks().stream()
                 .filter(Check::threatens)
@@ -56,27 +55,27 @@ public record Instance(
                 .orElse(NO_REMOVAL);
     }
 
-    /** The same instance with another spec. */
+    /** Returns a copy with the given spec. */
     public Instance updated(InstanceSpec newSpec, Moment at) {
         return changed(newSpec, at, ChangeReason.UPDATED, lapses, lapsedAtMillis);
     }
 
-    /** The same instance, lapsed. */
+    /** Returns a copy that is marked as expired. */
     public Instance lapsed(Moment at) {
         return changed(spec, at, ChangeReason.LAPSED, lapses + 1, at.timeMillis());
     }
 
-    /** The same lapsed instance, no longer held: its time to removal begins anew. */
+    /** Returns a copy of this expired instance with its removal delay restarted, for use when self-preservation ends. */
     public Instance released(Moment at) {
         return changed(spec, at, ChangeReason.HELD, lapses, at.timeMillis());
     }
 
-    /** The same instance, alive again. */
+    /** Returns a copy that is no longer marked as expired. */
     public Instance recovered(Moment at) {
         return changed(spec, at, ChangeReason.RECOVERED, lapses, NOT_LAPSED);
     }
 
-    /** The same instance, changed by something outside it: an override or a hold. */
+    /** Returns a copy with a new modified revision, to record a change of its status override or of self-preservation. */
     public Instance touched(Moment at, ChangeReason why) {
         return changed(spec, at, why, lapses, lapsedAtMillis);
     }

@@ -1,13 +1,12 @@
 package io.serviceregistry.node.core.model;
 
-/** Names one instance for ever: two registrations with equal keys are registrations of the same instance. */
+/** The identity of an instance. Registrations with equal keys always refer to the same instance. */
 public record InstanceKey(ServiceKey service, String instanceId) implements Comparable<InstanceKey>, Fingerprint.Part {
-    /** A key of its three parts. */
     public static InstanceKey of(String namespace, String service, String instanceId) {
         return new InstanceKey(new ServiceKey(namespace, service), instanceId);
     }
 
-    /** By service and id; written out as that of {@link ServiceKey}. */
+    /** Orders by service, then by instance id. Avoids a comparator chain for speed, as {@link ServiceKey} does. */
     @Override
     public int compareTo(InstanceKey other) {
         int byService = service.compareTo(other.service);

@@ -6,11 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What an owner says of an instance, defaults filled in. Metadata, tags and checks are kept in ascending order, so
- * that equal specs have equal bytes; endpoints keep their order, the first is the primary one.
+ * The definition of an instance as supplied by its registrant, with defaults filled in. Metadata, tags and checks are sorted, so that equal
+ * specs serialize to equal bytes. Endpoints keep their order, and the first is the primary one.
  *
- * @param ttlMillis the TTL; {@link #NO_TTL} when no renewals are expected
- * @param removeAfterMillis the time from lapse to removal; {@link #NEVER_REMOVE} when a lapsed instance stays
+ * @param ttlMillis the lease TTL, or {@link #NO_TTL} if no renewals are expected
+ * @param removeAfterMillis the delay from lease expiry to removal, or {@link #NEVER_REMOVE} to keep an expired instance
  */
 public record InstanceSpec(
         InstanceKey key,
@@ -44,7 +44,7 @@ public record InstanceSpec(
         }
     }
 
-    /** One without an origin. */
+    /** Creates a spec without protocol-specific data. */
     public InstanceSpec(
             InstanceKey key,
             List<Endpoint> endpoints,
@@ -63,12 +63,11 @@ public record InstanceSpec(
         return checks.stream().sorted((a, b) -> a.name().compareTo(b.name())).toList();
     }
 
-    /** One without anything but a key: no endpoints, no TTL, in no zone. */
+    /** Returns a builder for a spec that initially has no endpoints, no TTL and no zone. */
     public static Builder builder(InstanceKey key) {
         return new Builder(key);
     }
 
-    /** The same again, to be changed. */
     public Builder toBuilder() {
         return new Builder(key)
                 .endpoints(endpoints)
@@ -83,27 +82,23 @@ public record InstanceSpec(
                 .origin(origin);
     }
 
-    /** The check of a name. */
+    /** Returns the health check with the given name, or empty if there is none. */
     public Optional<Check> findCheck(String name) {
         return checks.stream().filter(check -> check.name().equals(name)).findFirst();
     }
 
-    /** This spec with another status. */
     public InstanceSpec withStatus(Status newStatus) {
         return toBuilder().status(newStatus).build();
     }
 
-    /** This spec with other metadata. */
     public InstanceSpec withMetadata(SortedMap<String, String> newMetadata) {
         return toBuilder().metadata(newMetadata).build();
     }
 
-    /** This spec with other checks. */
     public InstanceSpec withChecks(List<Check> newChecks) {
         return toBuilder().checks(newChecks).build();
     }
 
-    /** This spec with another weight. */
     public InstanceSpec withWeight(int newWeight) {
         return toBuilder().weight(newWeight).build();
     }
@@ -127,8 +122,8 @@ public record InstanceSpec(
     }
 
     /**
-     * Makes specs by the names of their fields. Where a field that is forgotten would be lost, as in a codec, the constructor is better:
-     * the compiler asks for all.
+     * A builder of instance specs. Code that must copy every field, such as a codec, should use the constructor, so that the compiler
+     * reports a missing field.
      */
     public static final class Builder {
         private InstanceKey key;

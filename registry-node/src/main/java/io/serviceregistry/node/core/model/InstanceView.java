@@ -3,13 +3,12 @@ package io.serviceregistry.node.core.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance as readers see it.
+ * An instance as returned to readers, together with its status override and self-preservation state.
  *
- * @param override the operator's word on it, if any
- * @param held true while the storm governor holds its service and it is one of those whose lapse made the storm
+ * @param override the status override in effect, or null if there is none
+ * @param held true if the instance expired in a mass expiry and self-preservation is retaining it
  */
 public record InstanceView(Instance instance, @Nullable StatusOverride override, boolean held) {
-    /** What callers should take it for. */
     public EffectiveStatus status() {
         return EffectiveStatus.of(instance, override);
     }
@@ -21,8 +20,8 @@ public record InstanceView(Instance instance, @Nullable StatusOverride override,
     }
 
     /**
-     * True when it belongs into healthy answers. A hold looks past the lapse and past nothing else: who is drained, down or
-     * taken out by an operator does not come back because it fell silent.
+     * Returns true if queries for healthy instances should include this one. Self-preservation ignores only the lease expiry: an instance
+     * that is draining, down or taken out of service by an operator stays excluded.
      */
     public boolean answersAsHealthy() {
         return (held ? EffectiveStatus.ofAlive(instance, override) : status()).healthy();

@@ -1,30 +1,30 @@
 package io.serviceregistry.node.core.model;
 
 /**
- * A promise of liveness, granted by one registration.
+ * The lease granted by one registration. It keeps the instance live for as long as it is renewed.
  *
- * @param id counted by the state, never reused: the fencing token
- * @param ttlMillis the TTL; {@link InstanceSpec#NO_TTL} when no renewals are expected
- * @param deadlineMillis the registry time of the last renewal plus the TTL; {@link #NO_DEADLINE} without a TTL
- * @param renewals how many renewals it had, so that an expiry can name the one it saw
+ * @param id the fencing token: allocated from a replicated counter, and never reused
+ * @param ttlMillis the TTL, or {@link InstanceSpec#NO_TTL} if no renewals are expected
+ * @param deadlineMillis the registry time of the last renewal plus the TTL, or {@link #NO_DEADLINE} if there is no TTL
+ * @param renewals the number of renewals, which lets apply detect an expiry command that predates a renewal
  */
 public record Lease(long id, InstanceKey key, long ttlMillis, long deadlineMillis, long renewals)
         implements Fingerprint.Part {
     public static final long NO_DEADLINE = Long.MAX_VALUE;
 
-    /** A new lease. */
+    /** Returns a new lease with its deadline one TTL from now. */
     public static Lease granted(long id, InstanceKey key, long ttlMillis, long nowMillis) {
         return new Lease(id, key, ttlMillis, deadline(ttlMillis, nowMillis), 0);
     }
 
-    /** The same lease for another TTL. */
+    /** Returns a renewed copy with its deadline one TTL from now. */
     public Lease renewed(long nowMillis) {
         return new Lease(id, key, ttlMillis, deadline(ttlMillis, nowMillis), renewals + 1);
     }
 
     /**
-     * The earliest registry time at which it may lapse: its deadline, or later while a new leader's grace runs, but never
-     * more than one TTL later, so that a string of leader changes cannot keep the dead for ever.
+     * Returns the earliest registry time at which the lease may expire. A new leader's grace period extends the deadline, but by at most
+     * one TTL, so that repeated leader changes cannot keep a dead instance live forever.
      */
     public long lapsesAtMillis(long graceUntilMillis) {
         if (deadlineMillis == NO_DEADLINE) {

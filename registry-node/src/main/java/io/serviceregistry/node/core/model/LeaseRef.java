@@ -1,4 +1,4 @@
 package io.serviceregistry.node.core.model;
 
-/** A lease as the leader saw it: its id and how many renewals it had. */
+/** A lease id and the renewal count that the leader saw when it decided to expire the lease. */
 public record LeaseRef(long id, long renewals) {}

@@ -15,20 +15,20 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pairs of texts in ascending order of their keys, in one array: a registry holds a map like this for each instance, and a
- * tree would take three times as much. Immutable; equal to any map of the same pairs.
+ * An immutable sorted map of strings, backed by a single array. The registry holds one per instance, and a tree would need three times the
+ * memory. Equal to any map with the same entries.
  */
 public final class Metadata extends AbstractMap<String, String> implements SortedMap<String, String> {
     private static final Metadata EMPTY = new Metadata(new String[0]);
 
-    /** Each key, followed by its value. */
+    /** Keys and values, alternating. */
     private final String[] pairs;
 
     private Metadata(String[] pairs) {
         this.pairs = pairs;
     }
 
-    /** The pairs of a map, in natural order whatever its own. */
+    /** Returns a copy of the map in the natural order of its keys, regardless of the map's comparator. */
     public static Metadata copyOf(SortedMap<String, String> map) {
         if (map instanceof Metadata already) {
             return already;
@@ -46,7 +46,7 @@ public final class Metadata extends AbstractMap<String, String> implements Sorte
         return new Metadata(pairs);
     }
 
-    /** The same pairs, with each text as {@code kept} has it, which must be an equal one. */
+    /** Returns an equal map in which each string is replaced by the function's result, which must be an equal string. */
     public Metadata keptAs(UnaryOperator<String> kept) {
         String[] same = new String[pairs.length];
         Arrays.setAll(same, i -> kept.apply(pairs[i]));
@@ -103,14 +103,13 @@ public final class Metadata extends AbstractMap<String, String> implements Sorte
 
     @Override
     public int hashCode() {
-        int hash = 0; // as every map counts it
+        int hash = 0; // as specified by Map.hashCode
         for (int i = 0; i < pairs.length; i += 2) {
             hash += pairs[i].hashCode() ^ pairs[i + 1].hashCode();
         }
         return hash;
     }
 
-    /** Null: the natural order. */
     @Override
     public @Nullable Comparator<? super String> comparator() {
         return null;

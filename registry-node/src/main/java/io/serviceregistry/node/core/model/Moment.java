@@ -1,4 +1,4 @@
 package io.serviceregistry.node.core.model;
 
-/** When something changes: at which revision and which registry time. */
+/** The revision and registry time at which a change happens. */
 public record Moment(long revision, long timeMillis) {}

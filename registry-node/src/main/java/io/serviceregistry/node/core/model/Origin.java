@@ -1,15 +1,18 @@
 package io.serviceregistry.node.core.model;
 
 /**
- * What only one protocol knows of an instance, kept with it and given back whole.
+ * Protocol-specific data of an instance, which the registry stores and returns unchanged.
  *
- * @param door the door that wrote it
- * @param document opaque to all but that door
+ * @param door the protocol that wrote the data
+ * @param document the data, opaque to all other protocols
  */
 public record Origin(String door, String document) implements Fingerprint.Part {
     public static final Origin NONE = new Origin("", "");
 
-    /** Holds the tags and metadata of a large Consul service. Checked before the log only, so every release applies it. */
+    /**
+     * Maximum size of the protocol-specific data, enough for the tags and metadata of a large Consul service. It is checked only before a
+     * command is logged, so every release can apply such a command.
+     */
     public static final int MAX_DOCUMENT_BYTES = 65_536;
 
     @Override

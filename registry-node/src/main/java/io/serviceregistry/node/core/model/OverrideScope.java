@@ -3,15 +3,15 @@ package io.serviceregistry.node.core.model;
 import java.util.function.Function;
 
 /**
- * What an override is on: an instance, a service, or a zone, whether anything is registered there or not. Ordered from the
- * narrowest kind to the widest, then by name.
+ * The target of a status override: an instance, a service or a zone, which need not be registered. Ordered from the narrowest kind to the
+ * widest, then by name.
  */
 public sealed interface OverrideScope extends Comparable<OverrideScope>, Fingerprint.Part {
-    /** One instance. */
+    /** The scope of a single instance. */
     record InstanceScope(InstanceKey key) implements OverrideScope {
         @Override
         public void addTo(Fingerprint fingerprint) {
-            fingerprint.add(key); // and no kind: what was digested before there were others has the same digest
+            fingerprint.add(key); // no kind marker, so that digests from before the other scopes stay the same
         }
 
         @Override
@@ -20,11 +20,11 @@ public sealed interface OverrideScope extends Comparable<OverrideScope>, Fingerp
         }
     }
 
-    /** Every instance of a service. */
+    /** The scope of all instances of a service. */
     record ServiceScope(ServiceKey key) implements OverrideScope {
         @Override
         public void addTo(Fingerprint fingerprint) {
-            fingerprint.add(-rank()).add(key); // negative: where an instance has the length of a name
+            fingerprint.add(-rank()).add(key); // negative, unlike the name length that starts an instance key
         }
 
         @Override
@@ -33,11 +33,11 @@ public sealed interface OverrideScope extends Comparable<OverrideScope>, Fingerp
         }
     }
 
-    /** Every instance of a namespace that says it is in a zone. */
+    /** The scope of all instances of a namespace that are registered in a zone. */
     record ZoneScope(ZoneKey key) implements OverrideScope {
         @Override
         public void addTo(Fingerprint fingerprint) {
-            fingerprint.add(-rank()).add(key); // negative: where an instance has the length of a name
+            fingerprint.add(-rank()).add(key); // negative, unlike the name length that starts an instance key
         }
 
         @Override
@@ -46,22 +46,19 @@ public sealed interface OverrideScope extends Comparable<OverrideScope>, Fingerp
         }
     }
 
-    /** The scope of one instance. */
     static OverrideScope of(InstanceKey key) {
         return new InstanceScope(key);
     }
 
-    /** The scope of a service. */
     static OverrideScope of(ServiceKey key) {
         return new ServiceScope(key);
     }
 
-    /** The scope of a zone. */
     static OverrideScope of(ZoneKey key) {
         return new ZoneScope(key);
     }
 
-    /** One function for each kind: the compiler sees to it that none is forgotten. */
+    /** Applies the function for this kind of scope. Callers must supply all three, so no kind can be left unhandled. */
     default <R> R map(Function<InstanceKey, R> instance, Function<ServiceKey, R> service, Function<ZoneKey, R> zone) {
         if (this instanceof InstanceScope scope) {
             return instance.apply(scope.key());
@@ -69,17 +66,16 @@ public sealed interface OverrideScope extends Comparable<OverrideScope>, Fingerp
         return this instanceof ServiceScope scope ? service.apply(scope.key()) : zone.apply(((ZoneScope) this).key());
     }
 
-    /** True when it may be about more than one instance. */
+    /** Returns true if the scope is a service or a zone. */
     default boolean isWide() {
         return !(this instanceof InstanceScope);
     }
 
-    /** The namespace. */
     default String namespace() {
         return map(instance -> instance.service().namespace(), ServiceKey::namespace, ZoneKey::namespace);
     }
 
-    /** The place of its kind, from the narrowest, 0, to the widest. */
+    /** Returns the sort rank of this kind of scope: 0 for an instance, 1 for a service, 2 for a zone. */
     default int rank() {
         return this instanceof InstanceScope ? 0 : this instanceof ServiceScope ? 1 : 2;
     }

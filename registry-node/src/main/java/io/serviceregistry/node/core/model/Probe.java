@@ -7,14 +7,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How the cluster checks an endpoint of an instance. In the state its defaults are filled in.
+ * The definition of the TCP, HTTP or gRPC probe with which the cluster checks an instance's endpoint. Stored with defaults filled in.
  *
- * @param endpoint the name of one of the instance's endpoints; empty means the first. The schemes https and grpcs mean TLS
- * @param path with the query; for gRPC the service
- * @param headers their values may be secrets: readers get {@link #withoutSecrets}
- * @param statuses those that pass; none means that 2xx passes and 429 warns
- * @param successes the good runs in a row that make the check pass
- * @param failures the bad runs in a row that make it critical
+ * @param endpoint the name of the instance's endpoint, or empty for the first one. The schemes https and grpcs select TLS
+ * @param path the HTTP path and query, or the gRPC service name
+ * @param headers the request headers; their values may be secret, so readers get {@link #withoutSecrets}
+ * @param statuses the HTTP status codes that pass; if empty, 2xx passes and 429 is a warning
+ * @param successes the number of consecutive successes that make the check pass
+ * @param failures the number of consecutive failures that make the check critical
  */
 public record Probe(
         Kind kind,
@@ -30,10 +30,12 @@ public record Probe(
         int successes,
         int failures)
         implements Fingerprint.Part {
-    /** What readers get for the value of a header. Apply knows the word, so it belongs to the feature level. */
+    /**
+     * The placeholder that readers get instead of a header value. Apply compares against it, so changing it requires a new feature level.
+     */
     public static final String HIDDEN = "(hidden)";
 
-    /** What a probe speaks. */
+    /** The protocol of a probe. */
     public enum Kind {
         TCP(1),
         HTTP(2),
@@ -45,7 +47,7 @@ public record Probe(
             this.number = number;
         }
 
-        /** The number in the log. */
+        /** Returns the probe kind's number in the log format. */
         public int number() {
             return number;
         }
@@ -56,19 +58,19 @@ public record Probe(
         statuses = List.copyOf(statuses);
     }
 
-    /** One of the first endpoint, which leaves everything to the defaults. */
+    /** Returns a probe of the instance's first endpoint, with all other fields unset. */
     public static Probe of(Kind kind) {
         return new Probe(kind, "", "", "", new TreeMap<>(), List.of(), "", false, 0, 0, 0, 0);
     }
 
-    /** The endpoint that it checks, among those of its instance. */
+    /** Returns the endpoint that this probe checks, or empty if it is not in the list. */
     public Optional<Endpoint> findTarget(List<Endpoint> endpoints) {
         return endpoints.stream()
                 .filter(one -> endpoint.isEmpty() || one.name().equals(endpoint))
                 .findFirst();
     }
 
-    /** As readers see it. */
+    /** Returns a copy with all header values redacted. */
     public Probe withoutSecrets() {
         SortedMap<String, String> hidden = new TreeMap<>(headers);
         hidden.replaceAll((name, value) -> HIDDEN);
@@ -87,7 +89,7 @@ public record Probe(
                 failures);
     }
 
-    /** The characters of its texts. */
+    /** Returns the total number of characters in the probe's strings. */
     public int characters() {
         int characters = endpoint.length() + path.length() + method.length() + bodyContains.length();
         for (Map.Entry<String, String> header : headers.entrySet()) {
@@ -96,7 +98,10 @@ public record Probe(
         return characters;
     }
 
-    /** By then a healthy instance has passed: its good runs, however slow, and an interval until the first. */
+    /**
+     * Returns the longest time that a healthy instance needs to pass: one interval until the first probe, plus the required successes, each
+     * as slow as the timeout allows.
+     */
     long timeToPassMillis() {
         return intervalMillis + successes * (intervalMillis + timeoutMillis);
     }
@@ -116,7 +121,7 @@ public record Probe(
                 .add(failures);
     }
 
-    /** Without the values of headers, as it may come into a log line. */
+    /** Omits header values, because the result may be logged. */
     @Override
     public String toString() {
         return "Probe"

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.core.model;
 
-/** Names a service within its namespace. */
+/** The identity of a service: its namespace and name. */
 public record ServiceKey(String namespace, String service) implements Comparable<ServiceKey>, Fingerprint.Part {
-    /** By namespace and service. Written out: apply spends much of its time here, and a chain of comparators takes longer. */
+    /** Orders by namespace, then by name. Avoids a comparator chain, which is slower, because this is a hot path of apply. */
     @Override
     public int compareTo(ServiceKey other) {
         return namespace.equals(other.namespace)

@@ -3,9 +3,9 @@ package io.serviceregistry.node.core.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node said its state digest was at some log index.
+ * The state digest that a node reported for a log index.
  *
- * @param digest null when it did not say, which is never taken for agreement
+ * @param digest null if the node did not report one, which never counts as a match
  */
 public record StateReport(String nodeId, @Nullable Long digest) implements Fingerprint.Part {
     @Override

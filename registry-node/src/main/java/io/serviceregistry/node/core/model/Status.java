@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.model;
 
-/** What an instance reports of itself, and what an override may lower it to. The numbers are those of the log's format. */
+/** The status that an instance reports for itself, or that a status override sets. */
 public enum Status {
     STARTING(1, EffectiveStatus.STARTING),
     UP(2, EffectiveStatus.UP),
@@ -16,12 +16,12 @@ public enum Status {
         this.effective = effective;
     }
 
-    /** The number in the log. */
+    /** Returns the status's number in the log format. */
     public int number() {
         return number;
     }
 
-    /** What callers take it for when nothing else speaks against it. */
+    /** Returns the effective status that results if no health check, status override or lease expiry makes it worse. */
     public EffectiveStatus effective() {
         return effective;
     }

@@ -7,15 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's word on every instance of its scope, registered or not. It only ever lowers the status.
+ * A status that an operator sets for all current and future instances in a scope, such as for maintenance or draining. It can only make an
+ * instance's status worse.
  *
- * @param expiresAtMillis the registry time of its end; {@link #NEVER} when it does not end by itself
+ * @param expiresAtMillis the expiry in registry time, or {@link #NEVER}
  */
 public record StatusOverride(OverrideScope scope, Status status, String reason, String owner, long expiresAtMillis)
         implements Fingerprint.Part {
     public static final long NEVER = 0;
 
-    /** The one that holds for an instance: of those whose scope it is in the lowest, and of equally low ones the narrowest. */
+    /** Returns the override in effect for an instance, or null if there is none. The worst status wins, and then the narrowest scope. */
     public static @Nullable StatusOverride holding(Map<OverrideScope, StatusOverride> all, InstanceSpec spec) {
         if (all.isEmpty()) {
             return null;
@@ -34,7 +35,7 @@ public record StatusOverride(OverrideScope scope, Status status, String reason, 
         return wide.status.effective().compareTo(narrow.status.effective()) > 0 ? wide : narrow;
     }
 
-    /** True when it ends at or before the given registry time. */
+    /** Returns true if the override expires at or before the given registry time. */
     public boolean endedAt(long nowMillis) {
         return expiresAtMillis != NEVER && expiresAtMillis <= nowMillis;
     }

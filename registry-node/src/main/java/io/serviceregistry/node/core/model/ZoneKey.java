@@ -2,7 +2,7 @@ package io.serviceregistry.node.core.model;
 
 import java.util.Comparator;
 
-/** Names a zone within its namespace: the instances of whatever service that say they are in it. */
+/** The identity of a zone within a namespace. It covers the instances of all services that are registered in that zone. */
 public record ZoneKey(String namespace, String zone) implements Comparable<ZoneKey>, Fingerprint.Part {
     private static final Comparator<ZoneKey> ORDER =
             Comparator.comparing(ZoneKey::namespace).thenComparing(ZoneKey::zone);

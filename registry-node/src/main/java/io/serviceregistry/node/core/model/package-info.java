@@ -1,6 +1,6 @@
 /**
- * The nouns of the registry: instances, leases, overrides, settings. Immutable values that know their rules and their
- * place in the state digest.
+ * The registry's domain model: instances, leases, status overrides and settings. These are immutable values that implement their own rules
+ * and their contribution to the state digest.
  */
 @NullMarked
 package io.serviceregistry.node.core.model;

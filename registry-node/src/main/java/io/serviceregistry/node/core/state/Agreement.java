@@ -10,26 +10,25 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the nodes have the same state, as far as they compared.
+ * The result of the latest consistency check, which compares the state digests of all voters.
  *
- * <p>A digest that more than half of the voters have is right, and every other is wrong. Where the digests differ and none
- * has a majority, nobody can tell which is right: every one counts as wrong, because a wrong answer is worse than none.
- * A node that did not say is neither right nor wrong.
+ * <p>A digest reported by more than half of the voters is correct, and any other digest has diverged. If the digests differ and none has a
+ * majority, all count as diverged, because an incorrect response is worse than none. A node that reported no digest is undetermined.
  *
- * @param comparedIndex the log index of the last comparison; 0 before the first
- * @param standings one for each voter of the last comparison, in the order of the node ids
+ * @param comparedIndex the log index of the latest comparison, or 0 before the first
+ * @param standings one per voter of the latest comparison, sorted by node id
  */
 public record Agreement(long comparedIndex, List<Standing> standings) implements Fingerprint.Part {
-    /** Nothing was compared yet. */
+    /** The value before the first consistency check. */
     public static final Agreement NONE = new Agreement(0, List.of());
 
-    /** What a comparison says of a node. */
+    /** The result of a consistency check for one node. */
     public enum Verdict {
-        /** Its state is that of the majority. */
+        /** The node's state digest matches the majority's. */
         RIGHT,
-        /** Its state is not, or nobody knows whose is right. */
+        /** The node's state digest differs from the majority's, or the digests differ and none has a majority. */
         WRONG,
-        /** Nothing can be said. */
+        /** Too few digests were reported to determine whether the node has diverged. */
         OPEN
     }
 
@@ -37,7 +36,7 @@ public record Agreement(long comparedIndex, List<Standing> standings) implements
         standings = List.copyOf(standings);
     }
 
-    /** This agreement after one more comparison. */
+    /** Returns the result after applying the next comparison of digests. */
     Agreement after(CompareStates comparison) {
         List<Standing> next = new ArrayList<>();
         for (StateReport report : comparison.reports()) {
@@ -62,10 +61,10 @@ public record Agreement(long comparedIndex, List<Standing> standings) implements
     }
 
     /**
-     * What the last comparison says of a node.
+     * Returns the result of the latest consistency check for a node.
      *
-     * @param own the digest that the node itself knows it had at {@link #comparedIndex}; it counts for more than what was
-     *     reported, which may be of a former life. Null when it does not know.
+     * @param own the node's own record of its digest at {@link #comparedIndex}, or null if it has none. It takes precedence over the
+     *     reported digest, which may date from before the node restarted.
      */
     public Verdict verdict(String nodeId, @Nullable Long own) {
         Standing standing = find(nodeId);
@@ -81,7 +80,7 @@ public record Agreement(long comparedIndex, List<Standing> standings) implements
         return known.equals(majority) ? Verdict.RIGHT : Verdict.WRONG;
     }
 
-    /** The digest that more than half of the voters reported at the last comparison; null when none is. */
+    /** Returns the digest that more than half of the voters reported in the latest comparison, or null if there is none. */
     public @Nullable Long majorityDigest() {
         for (Standing candidate : standings) {
             Long digest = candidate.digest();
@@ -98,7 +97,7 @@ public record Agreement(long comparedIndex, List<Standing> standings) implements
                 .count();
     }
 
-    /** True when two nodes reported different digests. */
+    /** Returns true if two nodes reported different digests. */
     public boolean isContested() {
         SortedSet<Long> digests = new TreeSet<>();
         for (Standing standing : standings) {
@@ -109,7 +108,7 @@ public record Agreement(long comparedIndex, List<Standing> standings) implements
         return digests.size() > 1;
     }
 
-    /** The standing of a node; null when it was not among the voters. */
+    /** Returns a node's digest status, or null if the node was not a voter in the latest comparison. */
     public @Nullable Standing find(String nodeId) {
         for (Standing standing : standings) {
             if (standing.nodeId().equals(nodeId)) {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** The instances by service and id, with a running sum of their fingerprints. A service is there while it has an instance. */
+/** The registered instances by service and id, with a running sum of their fingerprints. A service exists while it has an instance. */
 final class Catalog {
     private static final int SERVICE = 1;
     private static final int INSTANCE = 2;
@@ -21,12 +21,11 @@ final class Catalog {
     private int instances;
     private long sum;
 
-    /** The key that was used last, and its service: a command looks up the same service several times. */
+    /** Cache of the last service lookup, because a command looks up the same service several times. */
     private @Nullable ServiceKey lastKey;
 
     private @Nullable Service lastService;
 
-    /** A catalog of the given services. */
     Catalog(TreePMap<ServiceKey, Service> services) {
         this.services = services;
         for (Service service : services.values()) {
@@ -47,12 +46,12 @@ final class Catalog {
         return service == null ? null : service.instances().get(key.instanceId());
     }
 
-    /** How much of each place is silent; who keeps the lapses tells it of them. */
+    /** Returns the per-zone counts of live and expired leases. {@link StormGovernor} keeps the expiry counts up to date. */
     Places places() {
         return places;
     }
 
-    /** A service that has an instance. */
+    /** Returns the service, or null if it has no instances. */
     @Nullable
     Service find(ServiceKey key) {
         if (lastKey == null || key.compareTo(lastKey) != 0) {
@@ -62,18 +61,18 @@ final class Catalog {
         return lastService;
     }
 
-    /** How many instances a service has. */
+    /** Returns the number of instances of a service. */
     int sizeOf(ServiceKey key) {
         Service service = find(key);
         return service == null ? 0 : service.instances().size();
     }
 
-    /** How many instances there are in all. */
+    /** Returns the total number of instances. */
     int size() {
         return instances;
     }
 
-    /** The instances of this moment that are in a scope. */
+    /** Returns the instances that are currently in the scope of a status override. */
     List<Instance> within(OverrideScope scope) {
         return scope.map(
                 key -> {
@@ -92,13 +91,13 @@ final class Catalog {
         return service == null ? List.of() : List.copyOf(service.instances().values());
     }
 
-    /** An equal key that shares the key of its service with the instances that are there: it is in memory once. */
+    /** Returns an equal instance key that reuses the existing service's key object, to save memory. */
     InstanceKey sharing(InstanceKey key) {
         Service service = find(key.service());
         return service == null ? key : new InstanceKey(service.key(), key.instanceId());
     }
 
-    /** Puts an instance in place of the former one; its modified revision becomes its service's. */
+    /** Adds or replaces an instance, and sets its service's modified revision to the instance's. */
     void put(Instance instance) {
         ServiceKey key = instance.key().service();
         Service service = find(key);
@@ -113,7 +112,7 @@ final class Catalog {
         replace(service, new Service(key, members, lapsed, instance.modifiedRevision()));
     }
 
-    /** Takes an instance out at a revision. */
+    /** Removes an instance, and sets its service's modified revision to the given one. */
     void remove(InstanceKey key, long revision) {
         Service service = find(key.service());
         Instance former = service == null ? null : service.instances().get(key.instanceId());
@@ -128,7 +127,7 @@ final class Catalog {
         replace(service, new Service(key.service(), members, service.lapsed() - lapsed(former), revision));
     }
 
-    /** The services of this moment, in the order of their names. */
+    /** Returns an immutable map of the current services, sorted by key. */
     TreePMap<ServiceKey, Service> services() {
         return services;
     }

@@ -14,15 +14,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers what one command changes. The first mention of an instance keeps what it was; at the end each is looked at
- * once more, so that several steps of one command become one change.
+ * Collects the instance changes of one command. It records each instance's state before its first modification and reads the final state at
+ * the end, so that several modifications by one command become one change.
  */
 final class ChangeCollector {
     private record Touched(@Nullable InstanceView before, ChangeReason reason) {}
 
     private final SortedMap<InstanceKey, Touched> touched = new TreeMap<>();
 
-    /** Notes that an instance is about to change; {@code before} is null when it is not there. */
+    /** Records that an instance is about to change. {@code before} is null if the instance does not exist. */
     void touch(InstanceKey key, @Nullable InstanceView before, ChangeReason reason) {
         Touched first = touched.get(key);
         if (first == null) {
@@ -36,7 +36,7 @@ final class ChangeCollector {
         return touched.isEmpty();
     }
 
-    /** The changes, given what each touched instance is now. */
+    /** Returns the collected changes, using {@code now} to look up the current state of each instance. */
     ChangeSet changes(long revision, long timeMillis, Function<InstanceKey, @Nullable InstanceView> now) {
         List<Change> changes = new ArrayList<>(touched.size());
         for (Map.Entry<InstanceKey, Touched> entry : touched.entrySet()) {

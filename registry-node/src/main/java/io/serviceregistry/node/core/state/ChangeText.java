@@ -10,7 +10,10 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What the history says of a change beside its reason. The words are in the digest: others need another feature level. */
+/**
+ * Builds the description of a change for the change history. The text is part of the state digest, so rewording it requires a new feature
+ * level.
+ */
 final class ChangeText {
     private ChangeText() {}
 
@@ -54,7 +57,7 @@ final class ChangeText {
         return changed.toString();
     }
 
-    /** Names dated checks alone: below their feature level the word is "checks". */
+    /** Lists the status transitions of checks that have a timestamp. Below their feature level, the text is just "checks". */
     private static String ofChecks(InstanceSpec before, InstanceSpec after) {
         StringJoiner turned = new StringJoiner(", ").setEmptyValue("checks");
         for (Check check : after.checks()) {

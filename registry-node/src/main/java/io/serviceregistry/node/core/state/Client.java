@@ -3,10 +3,10 @@ package io.serviceregistry.node.core.state;
 import io.serviceregistry.node.core.model.Fingerprint;
 
 /**
- * A client with remembered requests.
+ * The deduplication state of a client whose request outcomes are stored.
  *
- * @param lowestUnanswered lower sequences are forgotten: the client has their answers
- * @param checkAtMillis the registry time at which to look for its requests to forget
+ * @param lowestUnanswered outcomes with lower sequence numbers are discarded, because the client has received their responses
+ * @param checkAtMillis the registry time of the next cleanup of the client's old outcomes
  */
 public record Client(String id, long lowestUnanswered, long checkAtMillis) implements Fingerprint.Part {
     @Override

@@ -52,8 +52,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command at work on the tables: lives for one apply. Whatever it changes in the catalog becomes one change set at
- * the next revision; a command that changes nothing there, and no right, leaves the revision alone.
+ * Applies one command to the state tables; a new object is created for each command. All its catalog changes form one change set at the
+ * next revision. A command that changes neither the catalog nor permissions does not advance the revision.
  */
 final class Execution implements Command.Visitor<Outcome> {
     private final Catalog catalog;
@@ -186,8 +186,7 @@ final class Execution implements Command.Visitor<Outcome> {
 
     private boolean revive(Lease lease) {
         if (lease.deadlineMillis() > nowMillis) {
-            return false; // nearly all: before its deadline no lease has lapsed, and the instance need not be looked
-            // for
+            return false; // fast path: a lease cannot be expired before its deadline
         }
         Instance instance = instanceOf(lease);
         if (!instance.lapsed()) {
@@ -257,7 +256,7 @@ final class Execution implements Command.Visitor<Outcome> {
         return Outcome.DONE;
     }
 
-    /** Fencing: a caller that names a lease must hold the instance with it. */
+    /** Fencing check: returns a rejection if the caller gave a lease id that is not the instance's current lease, otherwise null. */
     private @Nullable Outcome refuseHolder(@Nullable Instance instance, long leaseId) {
         if (leaseId == UpdateInstance.ANY || (instance != null && instance.leaseId() == leaseId)) {
             return null;
@@ -271,7 +270,7 @@ final class Execution implements Command.Visitor<Outcome> {
     @Override
     public Outcome expire(ExpireLeases command) {
         if (command.proposerTerm() != term || begunTerm != term) {
-            return Outcome.DONE; // a deposed leader's decision, or one made before this term's grace was set
+            return Outcome.DONE; // proposed by a deposed leader, or before this term's grace period started
         }
         governor.forgetOld(nowMillis, judgesPlaces() ? StormGovernor.MEMORY_MILLIS : 0);
         SortedSet<ServiceKey> struck = new TreeSet<>();
@@ -291,7 +290,7 @@ final class Execution implements Command.Visitor<Outcome> {
                 }
             }
         }
-        // Before anything is removed: what is held stays.
+        // Decide on self-preservation before removing anything, because it prevents removal.
         if (judgesPlaces()) {
             judgePlaces(zones);
         } else {
@@ -341,7 +340,10 @@ final class Execution implements Command.Visitor<Outcome> {
         return featureLevel >= FeatureLevel.SILENT_PLACES;
     }
 
-    /** Somebody lapsed in these zones. Of a silent one all are looked at who lost someone there, also those who were first. */
+    /**
+     * Checks whether the zones in which leases just expired, or the whole registry, appear partitioned. If so, considers self-preservation
+     * for every service with a recent expiry there, including services whose leases expired earlier.
+     */
     private void judgePlaces(SortedSet<String> zones) {
         if (zones.isEmpty()) {
             return;
@@ -376,8 +378,8 @@ final class Execution implements Command.Visitor<Outcome> {
     }
 
     /**
-     * Ends a hold when as many are alive as it was to wait for. The others may be about to come back as well: they are given their time
-     * to removal again.
+     * Ends self-preservation if the service has enough live instances again. The remaining expired instances may be about to recover too,
+     * so their removal delay restarts.
      */
     private void releaseWithEnough(ServiceKey key) {
         Service service = catalog.find(key);
@@ -388,8 +390,8 @@ final class Execution implements Command.Visitor<Outcome> {
     }
 
     /**
-     * Begin and end of a hold are changes of the instances it keeps, looked at while they still are what they were. One that this very
-     * command changes already, because it lapsed, keeps that reason.
+     * Records the start or end of self-preservation as a change to each retained instance. Must be called before the transition, to capture
+     * the previous state. An instance that expired in this same command keeps that change reason.
      */
     private void touchLapsed(ServiceKey service, UnaryOperator<Instance> touched) {
         for (Lapse lapse : governor.lapsesOf(service)) {
@@ -457,7 +459,7 @@ final class Execution implements Command.Visitor<Outcome> {
         return Outcome.DONE;
     }
 
-    /** Changes the instances for which another override holds afterwards, or none: the rest of the scope stays as it is. */
+    /** Runs a change to the status overrides, and records a change only for the instances whose effective override differs afterwards. */
     private void changeOverride(OverrideScope scope, Runnable change) {
         List<InstanceView> before =
                 catalog.within(scope).stream().map(this::view).toList();
@@ -561,7 +563,7 @@ final class Execution implements Command.Visitor<Outcome> {
         return new InstanceView(instance, overrides.holding(instance.spec()), governor.keeps(instance));
     }
 
-    /** What this command changed, at the revision after it; null when nothing. */
+    /** Returns the changes made by this command, with the new revision, or null if nothing changed. */
     @Nullable
     ChangeSet changes() {
         if (collector.isEmpty() && grants.access().revision() != moment.revision()) {

@@ -10,21 +10,24 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of an instance's checks, carried over to what its owner says next.
+ * Carries the current health check results of an instance over to its next registration or update.
  *
- * <p>Owners repeat their definitions, each with the status that it is to begin with. Taken by the word, that would put a healthy
- * instance out or a broken one in. So the result of a probe stays for as long as the probe and its address do.
+ * <p>Clients resend their check definitions, each with its initial status. Applying that status would mark a healthy instance as down, or a
+ * broken one as up. So a probe's result is kept as long as the probe and its target address are unchanged.
  */
 final class Findings {
     private Findings() {}
 
-    /** What the state keeps of a registration; {@code former} is null for a new instance. */
+    /** Returns the spec to store for a registration. {@code former} is null for a new instance. */
     static InstanceSpec afterRegistration(@Nullable InstanceSpec former, InstanceSpec said, long nowMillis) {
         return eachCheck(
                 said, check -> former == null ? check.since(nowMillis) : carried(check, former, said, nowMillis));
     }
 
-    /** What the state keeps of an update. A client that knows no probes sends back the checks it read without them: those stay whole. */
+    /**
+     * Returns the spec to store for an update. A client without probe support sends checks back without their probes; such checks stay
+     * unchanged.
+     */
     static InstanceSpec afterUpdate(InstanceSpec former, InstanceSpec said, long nowMillis) {
         return eachCheck(
                 said,
@@ -33,7 +36,7 @@ final class Findings {
                         .orElseGet(() -> carried(check, former, said, nowMillis)));
     }
 
-    /** The spec with another result of one of its checks. */
+    /** Returns the spec with the reported result set on the named health check. */
     static InstanceSpec afterReport(InstanceSpec spec, ReportCheck report, long nowMillis) {
         return eachCheck(
                 spec,
@@ -42,7 +45,7 @@ final class Findings {
                         : check);
     }
 
-    /** True when every probe has its endpoint and the values of its headers. */
+    /** Returns true if the endpoint of every probe exists and no header value is the redaction placeholder. */
     static boolean canBeProbed(InstanceSpec spec) {
         for (Check check : spec.checks()) {
             Probe probe = check.probe();
@@ -62,11 +65,12 @@ final class Findings {
             return check.since(nowMillis);
         }
         if (probe == null) {
-            // Removal needs a date to count from, which a check of a lower feature level lacks.
+            // The removal delay needs a start time, which a check stored at a lower feature level lacks.
             boolean needsDate = known.sinceMillis() == Check.UNDATED && check.threatens();
             return check.since(known.status() != check.status() || needsDate ? nowMillis : known.sinceMillis());
         }
-        // Secrets stay with their address as well: who may register cannot have them sent elsewhere.
+        // Keep secret headers only if the address is unchanged, so that a registrant cannot redirect them to another
+        // host.
         boolean same = known.hasProbe(probe) && address(probe, former).equals(address(probe, said));
         return same
                 ? new Check(

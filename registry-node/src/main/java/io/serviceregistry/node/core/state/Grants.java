@@ -18,9 +18,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The rights of callers: the commands that change them, and the judge of every command. */
+/** Stores the grants, applies the commands that change them, and authorizes every command. */
 final class Grants {
-    /** Part of what the feature level means, as all nodes must refuse the same. */
+    /** Maximum number of grants. All nodes must enforce the same limit, so changing it requires a new feature level. */
     static final int MAX_GRANTS = 10_000;
 
     private static final int GRANT = 13;
@@ -34,18 +34,21 @@ final class Grants {
         this.access = access;
     }
 
-    /** Who answers for a command; null when the nodes do. A node that has not heard of rights yet names no caller: he is anonymous. */
+    /**
+     * Returns the caller of a command, or null if a node issued it. A node that is not yet using access control sends client commands
+     * without a caller; these count as anonymous.
+     */
     static @Nullable Identity callerOf(LoggedCommand logged) {
         if (logged.caller() != null) {
             return logged.caller();
         }
-        // Every node that knows these commands names their callers.
+        // Every version that supports these commands sets their caller, so without one they come from a node.
         boolean ofANode = logged.command() instanceof ReportCheck
                 || (logged.command() instanceof SetClosed mode && mode.closed());
         return ofANode || logged.command().need() == null ? null : Identity.anonymous("");
     }
 
-    /** Why the caller of a command may not have it; null when he may. */
+    /** Returns the reason to reject the command's caller, or null if the caller is authorized. */
     @Nullable
     Rejection refuse(LoggedCommand logged) {
         Identity caller = callerOf(logged);
@@ -127,7 +130,9 @@ final class Grants {
         return access;
     }
 
-    /** Nothing until rights are used, so that nodes which know none have the same digest. */
+    /**
+     * Returns the grants' contribution to the state digest. It is 0 until access control is used, to match versions without access control.
+     */
     long sum() {
         boolean used = access.closed() || access.revision() != 0;
         return grants.sum()

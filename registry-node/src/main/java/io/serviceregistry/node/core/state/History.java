@@ -14,21 +14,21 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * Who changed which instance, for as long as there is room: the oldest deeds go first. A service has a bound of its own, so that one
- * which flaps does not wipe out the past of all others. The bounds are part of what the feature level means.
+ * A bounded history of instance changes and their callers, which evicts the oldest records first. Each service also has its own limit, so
+ * that a flapping service cannot evict the history of the others. Changing a limit requires a new feature level.
  */
 final class History {
     static final int MAX_DEEDS = 50_000;
     static final int MAX_OF_A_SERVICE = 5_000;
 
-    /** For deeds with long names: usual ones meet the other bounds first. */
+    /** Maximum total number of characters in the history. Only records with long names reach it before the other limits. */
     static final int MAX_CHARACTERS = 8 << 20;
 
     private static final int DEED = 15;
 
     private final Table<Long, Deed> deeds;
 
-    // Derived from the deeds:
+    // The fields below are derived from the history records.
     private final Map<ServiceKey, Deque<Deed>> byService = new TreeMap<>();
     private long characters;
     private long lastNumber;
@@ -38,7 +38,7 @@ final class History {
         deeds.values().forEach(this::index);
     }
 
-    /** Keeps what a command changed; {@code caller} is null when the nodes made it. */
+    /** Appends the changes of one command to the history. {@code caller} is null if a node issued the command. */
     void keep(ChangeSet changes, @Nullable Identity caller, long wallMillis) {
         String who = caller == null ? "" : caller.toString();
         String address = caller == null ? "" : caller.address();
@@ -65,7 +65,7 @@ final class History {
         }
     }
 
-    /** Answers with the number of deeds of its service. */
+    /** Adds a record to the derived fields, and returns the number of records of its service. */
     private int index(Deed deed) {
         Deque<Deed> ofService = byService.computeIfAbsent(deed.key().service(), service -> new ArrayDeque<>(1));
         ofService.add(deed);

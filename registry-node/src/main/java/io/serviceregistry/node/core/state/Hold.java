@@ -5,12 +5,13 @@ import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.ServiceKey;
 
 /**
- * A service that the storm governor holds until a registry time, at the latest.
+ * A service that is in self-preservation, until the registry time {@code untilMillis} at the latest.
  *
- * @param enough the hold ends when so many instances are alive; {@link #ALL} when it began below {@link FeatureLevel#SILENT_PLACES}
+ * @param enough the number of live instances at which self-preservation ends, or {@link #ALL} if it started below
+ *     {@link FeatureLevel#SILENT_PLACES}
  */
 public record Hold(ServiceKey service, long untilMillis, long enough) implements Fingerprint.Part {
-    /** The hold ends when no instance is lapsed any more. */
+    /** Threshold meaning that self-preservation ends only when none of the retained instances is expired any more. */
     public static final long ALL = 0;
 
     @Override

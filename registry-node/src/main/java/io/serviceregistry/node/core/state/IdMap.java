@@ -40,7 +40,7 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
         return new IdMap<>(root, values.size());
     }
 
-    /** As {@link #with}, but changes the nodes in place. Only for a trie that no map refers to yet. */
+    /** Like {@link #with}, but modifies the trie nodes in place. Only for a trie that no map refers to yet. */
     private static @Nullable Node insert(@Nullable Node node, long id, Object value) {
         if (node == null || !node.covers(id)) {
             return with(node, id, value);
@@ -50,7 +50,7 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
         return node;
     }
 
-    @SuppressWarnings("unchecked") // leaves hold nothing else
+    @SuppressWarnings("unchecked") // leaves contain only values of type V
     public @Nullable V get(long id) {
         Node node = root;
         while (node != null && node.covers(id)) {
@@ -73,7 +73,7 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
         return get(key) != null;
     }
 
-    /** Returns a copy in which the key has the value. */
+    /** Returns a copy of the map in which the key has the given value. */
     public IdMap<V> plus(long id, V value) {
         return new IdMap<>(with(root, id, value), get(id) == null ? size + 1 : size);
     }
@@ -103,7 +103,7 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
         };
     }
 
-    /** A null value removes the key, which must be present. Returns null if no key remains. */
+    /** Returns a copy of the subtree with the key set, or null if no key remains. A null value removes the key, which must be present. */
     private static @Nullable Node with(@Nullable Node node, long id, @Nullable Object value) {
         if (node == null) {
             return new Node(id, 0, new Object[WIDTH]).withSlot(id, value);
@@ -118,17 +118,17 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
         return slot == null ? copy.compacted() : copy;
     }
 
-    /** Flips the sign bit, so that negative keys come first. */
+    /** Returns the hexadecimal digit of an id at a bit offset. Flips the sign bit, so that negative keys come first. */
     private static int digit(long id, int shift) {
         return (int) ((id ^ Long.MIN_VALUE) >>> shift) & (WIDTH - 1);
     }
 
-    /** A leaf has a shift of 0 and at least one value. Any other node has at least two children. */
+    /** A trie node. A leaf has a shift of 0 and at least one value. Any other node has at least two children. */
     private static final class Node {
         /** Any id with the digits above {@link #shift} that all keys in this node share. */
         final long prefix;
 
-        /** The position of the digit that selects a slot. */
+        /** Bit offset of the hexadecimal digit that selects a slot. */
         final int shift;
 
         final @Nullable Object[] slots;
@@ -140,7 +140,8 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
         }
 
         boolean covers(long id) {
-            return (id ^ prefix) >>> shift >>> BITS == 0; // Java reduces a single shift by 64 bits to none.
+            // two shifts, because Java treats a shift by 64 as a shift by 0
+            return (id ^ prefix) >>> shift >>> BITS == 0;
         }
 
         Node withSlot(long id, @Nullable Object slot) {
@@ -149,7 +150,7 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
             return new Node(prefix, shift, copy);
         }
 
-        /** Returns null for an empty leaf, and the child of a branch that has only one. */
+        /** Returns null for an empty leaf, the only child of a branch that has just one, and otherwise this node. */
         @Nullable
         Node compacted() {
             Object only = null;
@@ -181,7 +182,7 @@ public final class IdMap<V> extends AbstractMap<Long, V> {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // leaves hold nothing else
+        @SuppressWarnings("unchecked") // leaves contain only values of type V
         public Entry<Long, V> next() {
             while (leafEntries.isEmpty()) {
                 Node node = unvisited.pop();

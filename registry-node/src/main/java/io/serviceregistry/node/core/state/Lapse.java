@@ -5,18 +5,19 @@ import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.ServiceKey;
 
 /**
- * A recent lapse, for the storm governor.
+ * A recent lease expiry, recorded to detect mass expiry.
  *
- * @param countsUntilMillis one TTL after the lapse; while its service is held, it counts on
- * @param removed true once its instance was removed; it still counts as one of the service's
- * @param zone where its instance was; empty when in none, and below {@link FeatureLevel#SILENT_PLACES}
+ * @param countsUntilMillis the end of the period in which it counts toward a mass expiry: one TTL after the lease expired. It keeps
+ *     counting while its service is in self-preservation
+ * @param removed true if the instance has been removed; it still counts toward the size of its service
+ * @param zone the instance's zone; empty if it had none, and below {@link FeatureLevel#SILENT_PLACES}
  */
 public record Lapse(long leaseId, ServiceKey service, long countsUntilMillis, boolean removed, String zone)
         implements Fingerprint.Part {
     @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(leaseId).add(service).add(countsUntilMillis).add(removed);
-        if (!zone.isEmpty()) { // adds nothing where former levels know no zone
+        if (!zone.isEmpty()) { // keeps the digest of lower feature levels, which record no zone
             fingerprint.add(zone);
         }
     }

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * The leases by id, and the latest leases that were replaced, so that a fenced holder is told so exactly.
+ * The leases by id, and the most recently replaced leases, so that a fenced client gets the precise rejection reason.
  *
- * <p>The replaced ones are bounded: the lowest ids go first. A holder whose lease was forgotten hears UNKNOWN and asks to
- * register again with its former lease, which is refused while the newer lease lives: it stays fenced, one answer later.
+ * <p>The number of replaced leases is bounded, and the lowest ids are evicted first. A client whose lease was evicted gets UNKNOWN and
+ * re-registers with its previous lease id. That is rejected while the newer lease exists, so the client is still fenced, one request later.
  */
 final class LeaseTable {
-    /** One for each restart of an instance; about 20 MB when the ids are long. */
+    /** Maximum number of replaced leases kept. Each instance restart adds one; with long instance ids they take about 20 MB. */
     static final int MAX_REPLACED = 100_000;
 
     private static final int LEASE = 3;
@@ -21,7 +21,7 @@ final class LeaseTable {
     private static final int FOUNDING = 16;
 
     private final Table<Long, ReplacedLease> replaced;
-    // These two change together, as within a Table.
+    // The lease map and the sum of its fingerprints must always be updated together.
     private IdMap<Lease> leases;
     private long sumOfLeases;
     private long nextId;
@@ -37,7 +37,7 @@ final class LeaseTable {
         }
     }
 
-    /** Sets the founding id and counts on from it, unless there is one already. Lease ids never go back. */
+    /** Sets the bootstrap id, unless it is already set, and allocates further lease ids starting from it. Lease ids never decrease. */
     void found(long proposedId) {
         if (foundingId == 0) {
             nextId = Math.max(nextId, proposedId);
@@ -45,7 +45,7 @@ final class LeaseTable {
         }
     }
 
-    /** Grants a lease: the next number, which no other lease ever had. */
+    /** Grants a lease with the next id, which has never been used before. */
     Lease grant(InstanceKey key, long ttlMillis, long nowMillis) {
         Lease lease = Lease.granted(nextId++, key, ttlMillis, nowMillis);
         put(lease);
@@ -57,18 +57,18 @@ final class LeaseTable {
         return leases.get(leaseId);
     }
 
-    /** Gives a lease another TTL. */
+    /** Extends a lease to one TTL from now. */
     void renew(Lease lease, long nowMillis) {
         put(lease.renewed(nowMillis));
     }
 
-    /** Ends a lease whose instance is gone. */
+    /** Removes the lease of a removed instance. */
     void end(long leaseId) {
         sumOfLeases -= fingerprint(leases.get(leaseId));
         leases = leases.minus(leaseId);
     }
 
-    /** Ends a lease whose instance has a newer one. */
+    /** Removes a lease that a newer registration has replaced, and records it as replaced. */
     void replace(long leaseId, InstanceKey key) {
         end(leaseId);
         replaced.put(leaseId, new ReplacedLease(leaseId, key));
@@ -77,7 +77,7 @@ final class LeaseTable {
         }
     }
 
-    /** True when the lease was replaced by a newer one, as far as is remembered. */
+    /** Returns true if the lease is among the recently replaced leases. */
     boolean wasReplaced(long leaseId) {
         return replaced.find(leaseId) != null;
     }

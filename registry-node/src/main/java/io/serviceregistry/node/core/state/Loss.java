@@ -2,19 +2,20 @@ package io.serviceregistry.node.core.state;
 
 import java.util.function.LongSupplier;
 
-/** What a service has lost by lapses, and how much of it those who came since make up for. */
+/** Computes how many live instances a service needs to stay out of self-preservation, allowing for replacements of expired instances. */
 final class Loss {
     private Loss() {}
 
     /**
-     * How many must be alive for the service to need no hold; {@link Hold#ALL} when so many are.
+     * Returns the number of live instances at which the service needs no self-preservation, or {@link Hold#ALL} if it already has that
+     * many.
      *
-     * <p>What there was are the lapsed and the living, without the newcomers: these stand in for the lapsed. They are looked for only
-     * where they make the difference, as the whole service is gone through for them.
+     * <p>The original size of the service is its expired plus its live instances, excluding replacements. Counting replacements scans the
+     * whole service, so it is done only if it can affect the result.
      *
-     * @param lapses how many of it are remembered
-     * @param silentSinceMillis when the first of the lapsed was heard last: who registered later is a newcomer
-     * @param percent the share of what there was that may be lost
+     * @param lapses the number of recorded expiries of the service
+     * @param silentSinceMillis the earliest last-renewal time among the expired leases; instances registered later count as replacements
+     * @param percent the percentage of the original size that the service may lose
      */
     static long enough(Service service, int lapses, LongSupplier silentSinceMillis, int percent) {
         int living = service.instances().size() - service.lapsed();
@@ -31,7 +32,7 @@ final class Loss {
                 .count();
     }
 
-    /** What is left of so many when that share of them is gone, rounded up. */
+    /** Returns the number of instances that remain after losing the given percentage, rounded up. */
     private static long rest(long had, int percent) {
         return (had * (100 - percent) + 99) / 100;
     }

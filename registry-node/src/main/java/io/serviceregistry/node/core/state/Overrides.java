@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** Operators' words on instances, services and zones. They stay when instances come and go. */
+/** The status overrides on instances, services and zones. They persist when instances register and deregister. */
 final class Overrides {
     /**
-     * The most that are on services and zones. Part of what the feature level means, as all nodes must refuse the same: another
-     * number needs another level.
+     * Maximum number of overrides on services and zones. All nodes must enforce the same limit, so changing it requires a new feature
+     * level.
      */
     static final int MAX_WIDE = 1_000;
 
@@ -31,7 +31,7 @@ final class Overrides {
         return overrides.find(scope);
     }
 
-    /** The one that holds for an instance. */
+    /** Returns the status override in effect for an instance, or null if there is none. */
     @Nullable
     StatusOverride holding(InstanceSpec spec) {
         return StatusOverride.holding(overrides.map(), spec);
@@ -51,17 +51,17 @@ final class Overrides {
         overrides.remove(scope);
     }
 
-    /** How many are on one instance each. */
+    /** Returns the number of overrides on single instances. */
     int narrow() {
         return overrides.size() - wide;
     }
 
-    /** How many are on services and zones. */
+    /** Returns the number of overrides on services and zones. */
     int wide() {
         return wide;
     }
 
-    /** The overrides whose time has come. */
+    /** Returns the overrides that have expired by the given registry time. */
     List<StatusOverride> due(long nowMillis) {
         return overrides.map().values().stream()
                 .filter(override -> override.endedAt(nowMillis))

@@ -10,19 +10,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of each place has fallen silent: of each zone, and of the whole registry. A cut silences a place, a death one service.
+ * Counts live and expired leases per zone and for the whole registry, to distinguish a network partition, which affects a whole zone, from
+ * the failure of one service.
  *
- * <p>Derived from the catalog and the lapses, and kept up to date with them, so that to judge a place costs no look at its instances.
- * Only leases with a TTL are counted: the others say nothing, whether their holders live or not. A zone is a failure domain, so it is one
- * place for all namespaces.
+ * <p>The counts are derived from the catalog and the recent expiries, and updated incrementally, so checking a zone does not scan its
+ * instances. Only leases with a TTL are counted, because the others give no evidence of liveness. A zone is a failure domain, so its counts
+ * span all namespaces.
  */
 final class Places {
-    /** The place that every instance is in; as a zone it means none. */
+    /** The key under which all instances are counted. It equals the zone of an instance that has no zone. */
     static final String REGISTRY = "";
 
     private final SortedMap<String, Place> places = new TreeMap<>();
 
-    /** An instance of a service has taken the place of its former self; null where it was not, or is not any more. */
+    /**
+     * Updates the live counts after an instance changed. {@code former} is null if it was added, and {@code now} is null if it was removed.
+     */
     void moved(ServiceKey service, @Nullable Instance former, @Nullable Instance now) {
         String from = zoneHeard(former);
         String to = zoneHeard(now);
@@ -49,20 +52,22 @@ final class Places {
         byZone.forEach((zone, living) -> add(zone, service, living, 0, 0));
     }
 
-    /** A lapse counts from now on (1), or no more (-1). */
+    /** Adds a lease expiry to (1), or removes it from (-1), those that count toward a mass expiry. */
     void counted(Lapse lapse, int more) {
         add(lapse.zone(), lapse.service(), 0, more, 0);
     }
 
-    /** A lapse is remembered from now on (1), or forgotten (-1); for a time it is remembered and does not count. */
+    /**
+     * Adds a lease expiry to (1), or removes it from (-1), the recorded ones. An expiry stays recorded for a while after it stops counting.
+     */
     void remembered(Lapse lapse, int more) {
         add(lapse.zone(), lapse.service(), 0, 0, more);
     }
 
     /**
-     * True when a place has fallen silent: more leases lapsed there than are alive, and at least so many are remembered, and that is not the
-     * doing of one service. So one is set aside, and of the others more than half are silent. A service alone in its place cannot show
-     * which it was, and is believed.
+     * Returns true if a zone appears partitioned: it has more recently expired leases than live ones, at least {@code minLapses} recorded
+     * expiries, and no single service explains them. For the last condition, one unresponsive service is disregarded, and more than half of
+     * the others must be unresponsive. If the zone has only one service, the cause cannot be determined and a partition is assumed.
      */
     boolean isSilent(String zone, int minLapses) {
         Place place = places.get(zone);
@@ -72,7 +77,7 @@ final class Places {
                 && (place.services.size() == 1 || 2 * (place.silent - 1) > place.services.size() - 1);
     }
 
-    /** Where a lease is alive that would lapse if its holder were not heard; null when there is none. */
+    /** Returns the zone of an instance that has a live lease with a TTL, or null for any other instance. */
     private static @Nullable String zoneHeard(@Nullable Instance instance) {
         return instance == null || instance.lapsed() || instance.spec().ttlMillis() == InstanceSpec.NO_TTL
                 ? null
@@ -98,7 +103,7 @@ final class Places {
     }
 
     private static final class Place {
-        /** Those that have living instances or lapses that count. */
+        /** The services in the zone that have live instances, or expiries that still count. */
         private final SortedMap<ServiceKey, Share> services = new TreeMap<>();
 
         private long living;
@@ -120,7 +125,7 @@ final class Places {
         }
     }
 
-    /** What a service has in a place. */
+    /** The numbers of live and recently expired leases of one service in one zone. */
     private static final class Share {
         private int living;
         private int counted;

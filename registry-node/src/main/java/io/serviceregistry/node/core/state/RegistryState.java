@@ -14,16 +14,16 @@ import io.serviceregistry.node.core.model.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state machine: entries go in, results and changes come out, the same on every node.
+ * The replicated state machine. It applies log entries and returns results and changes, identically on every node.
  *
- * <p>Confined to the thread that applies the log. {@link #apply} is total: whatever the command, it is applied or
- * rejected, never thrown at; an exception from here is a broken invariant, and the node stops.
+ * <p>Confined to the apply thread. {@link #apply} applies or rejects every command. An exception from this class means that an invariant is
+ * broken, and the node stops.
  *
- * <p>Registry time moves in {@link #beginEntry} and nowhere else. It never goes back, and one entry moves it by a second
- * at most: what a wrong proposer can do to it is bounded.
+ * <p>Registry time advances only in {@link #beginEntry}. It never decreases, and one entry advances it by at most one second, which limits
+ * the effect of a faulty proposer.
  */
 public final class RegistryState implements ReplicatedState {
-    /** The most by which one entry moves registry time. */
+    /** Maximum amount by which one log entry advances registry time. */
     public static final long MAX_TIME_STEP_MILLIS = 1_000;
 
     private static final int SCALARS = 11;
@@ -49,7 +49,7 @@ public final class RegistryState implements ReplicatedState {
     private int commandIndex;
     private long wallMillis;
 
-    /** The state that an image shows. */
+    /** Creates a state machine that continues from the given state image. */
     public RegistryState(StateImage image) {
         StateImage.Scalars scalars = image.scalars();
         catalog = new Catalog(image.services());
@@ -71,7 +71,7 @@ public final class RegistryState implements ReplicatedState {
         featureLevel = scalars.featureLevel();
     }
 
-    /** Begins an entry: registry time moves, and what time alone makes forgettable is forgotten. */
+    /** Starts a log entry: advances registry time, ages recent lease expiries, and discards old request outcomes. */
     @Override
     public void beginEntry(EntryHeader entry) {
         skipTo(entry.term(), entry.logIndex());
@@ -97,14 +97,14 @@ public final class RegistryState implements ReplicatedState {
         Position here = new Position(revision, logIndex, commandIndex++, timeMillis);
         int requiredLevel = command.command().requiredLevel();
         if (requiredLevel > featureLevel) {
-            // Nobody proposes one before the raise was applied where it came in: no sound log has it here. And a former
-            // version could not read a remembered answer of this kind from a snapshot.
+            // A valid log never contains such a command, because the receiving node waits until the level was raised.
+            // The outcome is not stored for deduplication, because an older version could not read it from a snapshot.
             return rejected(here, Rejection.FEATURE_LEVEL_TOO_LOW, requiredLevel);
         }
         RequestId request = command.request();
         Rejection refusal = grants.refuse(command);
         if (refusal != null) {
-            // Before a remembered answer, which is not his to hear any more.
+            // Authorization precedes deduplication: a caller that lost access must not receive a stored outcome.
             return rejected(here, refusal, request != null && requests.find(request) != null ? 1 : 0);
         }
         if (request == null) {
@@ -174,8 +174,8 @@ public final class RegistryState implements ReplicatedState {
     }
 
     /**
-     * The state of this moment, in constant time. To restore a state from, it is taken between entries: the place of the
-     * next command in its entry is not in it.
+     * Returns an immutable copy of the current state, in constant time. A copy used for restoring must be taken between log entries,
+     * because it does not include the position within an entry.
      */
     @Override
     public StateImage image() {
@@ -208,9 +208,7 @@ public final class RegistryState implements ReplicatedState {
                 digest());
     }
 
-    /**
-     * The digest of every replicated field but the position in the log, which is what it is compared at.
-     */
+    /** Returns the digest of all replicated fields except the log position, at which digests are compared. */
     public long digest() {
         long scalars = new Fingerprint(SCALARS)
                 .add(revision)
@@ -233,14 +231,19 @@ public final class RegistryState implements ReplicatedState {
                 + history.sum();
     }
 
-    /** Nothing at the first level, so that nodes which know no levels have the same digest as long as it holds. */
+    /**
+     * Returns the feature level's contribution to the state digest. It is 0 at the first level, to match versions without feature levels.
+     */
     private long raised() {
         return featureLevel == FeatureLevel.FIRST
                 ? 0
                 : new Fingerprint(FEATURE_LEVEL).add(featureLevel).value();
     }
 
-    /** Kept beside the window: should that grow, what was forgotten under the shorter one stays too old. */
+    /**
+     * Advances the time up to which requests are rejected as too old. It is stored rather than computed from the deduplication window, so
+     * that a request discarded under a short window is still rejected after the window grows.
+     */
     private void moveForgottenUntil() {
         forgottenUntilMillis = Math.max(forgottenUntilMillis, timeMillis - settings.requestWindowMillis());
     }
@@ -249,7 +252,9 @@ public final class RegistryState implements ReplicatedState {
         return command.notAfterMillis() != LoggedCommand.NO_LIMIT && timeMillis > command.notAfterMillis();
     }
 
-    /** True from the moment at which the outcome may be forgotten, and not one later: then nobody could tell. */
+    /**
+     * Returns true as soon as a request's outcome may have been discarded, because a retry is then indistinguishable from a new request.
+     */
     private boolean isTooOld(RequestId request) {
         return request.issuedAtMillis() != RequestId.ISSUED_UNKNOWN && request.issuedAtMillis() <= forgottenUntilMillis;
     }
@@ -259,9 +264,9 @@ public final class RegistryState implements ReplicatedState {
     }
 
     /**
-     * What a command came to.
+     * The result of applying a command, and the changes that it made.
      *
-     * @param changes what it changed in the catalog; null when nothing, and for a repeated request
+     * @param changes null if the command changed nothing, and for a deduplicated retry
      */
     public record Applied(Result result, @Nullable ChangeSet changes) {}
 }

@@ -4,14 +4,14 @@ import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.Fingerprint;
 
 /**
- * A request and what it came to.
+ * A completed request and its result, stored to deduplicate retries.
  *
- * @param fingerprint the command's, which tells it from another command under the same id
+ * @param fingerprint the command's fingerprint, which detects a different command that reuses the request id
  */
 public record RememberedRequest(Key key, long fingerprint, Result result) implements Fingerprint.Part {
-    /** A request's identity. */
+    /** The client id and sequence number that identify a request. */
     public record Key(String clientId, long sequence) implements Comparable<Key> {
-        /** Written out, as each write compares some tens of keys. */
+        /** Avoids a comparator chain for speed, because each write compares dozens of keys. */
         @Override
         public int compareTo(Key other) {
             return clientId.equals(other.clientId)

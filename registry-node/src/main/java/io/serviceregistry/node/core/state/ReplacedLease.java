@@ -3,7 +3,7 @@ package io.serviceregistry.node.core.state;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.InstanceKey;
 
-/** A lease whose instance was registered again. */
+/** A lease that was replaced by a newer registration of its instance. */
 public record ReplacedLease(long id, InstanceKey key) implements Fingerprint.Part {
     @Override
     public void addTo(Fingerprint fingerprint) {

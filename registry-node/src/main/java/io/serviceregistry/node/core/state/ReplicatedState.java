@@ -4,17 +4,20 @@ import io.serviceregistry.node.core.command.EntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.state.RegistryState.Applied;
 
-/** What the log makes: a {@link RegistryState}, but for tests, which plant worse ones. Confined to the thread that applies the log. */
+/**
+ * The state machine to which the log is applied. {@link RegistryState} is the only production implementation; tests substitute faulty ones.
+ * Confined to the apply thread.
+ */
 public interface ReplicatedState {
-    /** Begins an entry, before its commands. */
+    /** Starts a log entry. Must be called before the entry's commands are applied. */
     void beginEntry(EntryHeader entry);
 
-    /** Passes an entry of the log that holds no commands of ours. */
+    /** Advances the log position past an entry that has no registry payload, such as a Raft configuration entry. */
     void skipTo(long term, long logIndex);
 
-    /** Applies the next command of the entry begun last. */
+    /** Applies the next command of the current log entry. */
     Applied apply(LoggedCommand command);
 
-    /** The state of this moment, in constant time. */
+    /** Returns an immutable copy of the current state, in constant time. */
     StateImage image();
 }

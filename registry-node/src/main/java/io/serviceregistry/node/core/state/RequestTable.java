@@ -10,12 +10,11 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * The outcomes of requests, so that a repeated one takes effect once.
+ * Stores the outcomes of requests, so that a retried request takes effect only once.
  *
- * <p>An outcome is kept until its client has passed it ({@code lowestUnanswered}), or for at least one window and about
- * two: each client is looked at a window after it last passed something, and once per window from then on. The queue of
- * clients is derived, so its order is that of replicated fields alone: a restored table must look at the same clients at
- * the same time.
+ * <p>An outcome is kept until its client acknowledges it ({@code lowestUnanswered}), or else for between one and about two deduplication
+ * windows. A client is cleaned up one window after its last acknowledgement, and once per window after that. The cleanup queue is derived
+ * state, so it is ordered by replicated fields only: a restored table must clean up the same clients at the same time.
  */
 final class RequestTable {
     private static final int CLIENT = 8;
@@ -32,21 +31,21 @@ final class RequestTable {
         byCheck.addAll(clients.values());
     }
 
-    /** What a request came to, if it is remembered. */
+    /** Returns the stored result of a request, or null if there is none. */
     @Nullable
     RememberedRequest find(RequestId request) {
         return requests.find(key(request));
     }
 
-    /** True when the client itself said that it has the answer of this request. */
+    /** Returns true if the client has acknowledged the response to this request. */
     boolean isAnswered(RequestId request) {
         Client client = clients.find(request.clientId());
         return client != null && request.sequence() < client.lowestUnanswered();
     }
 
     /**
-     * Forgets what the client has the answers of. That it has them is itself worth a window: until then a delayed attempt
-     * of an answered request may come that is not too old, and its client is all that is left to tell.
+     * Discards the outcomes that the client has acknowledged. The client's session is then kept for another window, because a delayed retry
+     * of an acknowledged request may still arrive, and only the session identifies it as a duplicate.
      */
     void forgetAnswered(RequestId request, long nowMillis, long windowMillis) {
         Client client = clients.find(request.clientId());
@@ -57,13 +56,13 @@ final class RequestTable {
         forgetFirst(client.id(), remembered -> remembered.key().sequence() < request.lowestUnanswered());
     }
 
-    /** True when a request, and its client if that is new, cannot be remembered. */
+    /** Returns true if storing the request, and a session for its client if needed, would exceed the limit. */
     boolean isFullFor(RequestId request, long limit) {
         int needed = clients.find(request.clientId()) == null ? 2 : 1;
         return (long) requests.size() + clients.size() + needed > limit;
     }
 
-    /** Remembers what a request came to. */
+    /** Stores the result of a request, and creates a session for its client if needed. */
     void remember(RequestId request, long fingerprint, Result result, long windowMillis) {
         if (clients.find(request.clientId()) == null) {
             long checkAtMillis = result.position().timeMillis() + windowMillis;
@@ -72,7 +71,7 @@ final class RequestTable {
         requests.put(key(request), new RememberedRequest(key(request), fingerprint, result));
     }
 
-    /** Forgets outcomes older than the window, of the clients whose turn it is. */
+    /** Discards outcomes older than the deduplication window, for each client whose cleanup is due. */
     void forgetOld(long nowMillis, long windowMillis) {
         while (!byCheck.isEmpty() && byCheck.first().checkAtMillis() <= nowMillis) {
             check(byCheck.first(), nowMillis, windowMillis);
@@ -91,7 +90,7 @@ final class RequestTable {
         return clients.sum() + requests.sum();
     }
 
-    /** A client's sequences are nearly always applied in their order: old ones are first. A young first one ends the look. */
+    /** Discards a client's old outcomes, stopping at the first recent one, because requests are almost always applied in sequence order. */
     private void check(Client client, long nowMillis, long windowMillis) {
         forgetFirst(client.id(), remembered -> remembered.result().position().timeMillis() + windowMillis <= nowMillis);
         if (first(client.id()) == null) {

@@ -18,23 +18,21 @@ import java.util.function.UnaryOperator;
 import org.pcollections.TreePMap;
 
 /**
- * What becomes of the state of a backup when a new cluster begins with it. Pure: equal backups give equal states, on
- * whatever machine.
+ * Converts the state in a backup into the initial state of a new cluster. Deterministic: equal backups give equal states on any machine.
  *
- * <p>The old cluster went on after the backup, nobody knows how far, and its clients remember. So whatever it counted goes
- * on from a number that it never came to: revisions, lease ids, and registry time. A revision that a client has seen there is
- * never given to another state here; a lease that was granted there after the backup is unknown here for ever, and its
- * holder registers again; a request that was made there and is not remembered here is refused as too old, for it may have taken
- * effect there.
+ * <p>The old cluster kept running for an unknown time after the backup, and its clients still hold values from then. So revisions, lease
+ * ids and registry time jump to values that the old cluster never reached. As a result, a revision that a client has seen is never reused
+ * for a different state. A lease granted after the backup is always unknown, so its client re-registers. A request to the old cluster whose
+ * outcome is not stored is rejected as too old, because it may already have taken effect.
  *
- * <p>All points of registry time move together, so that every span is as long as it was. Holders have had nobody to renew
- * at: each live lease has its full TTL again, and who was lapsed has its full time before it is removed.
+ * <p>All registry timestamps shift by the same amount, which preserves durations. Clients have had no cluster to renew with, so each live
+ * lease gets a full TTL, and each expired instance gets its full removal delay.
  */
 public final class Restoration {
-    /** By how much revisions and lease ids jump: eleven days of a thousand changes a second. */
+    /** Amount added to the revision and the next lease id on restore: eleven days at 1,000 changes per second. */
     public static final long BUMP = 1_000_000_000;
 
-    /** By how much registry time jumps: more than a hundred days, in milliseconds. */
+    /** Amount added to registry time on restore: more than 100 days. */
     public static final long TIME_BUMP_MILLIS = 10_000_000_000L;
 
     private final StateImage backup;
@@ -45,7 +43,7 @@ public final class Restoration {
         this.nowMillis = later(backup.timeMillis());
     }
 
-    /** The first state of a cluster that begins with a backup. */
+    /** Returns the initial state of a cluster that is restored from the given backup. */
     public static StateImage of(StateImage backup) {
         return new Restoration(backup).image();
     }
@@ -63,7 +61,8 @@ public final class Restoration {
                 nowMillis - 1,
                 old.settings(),
                 old.featureLevel(),
-                0); // The first leader logs a new founding id, so two restores of one backup grant different lease ids.
+                // The first leader logs a new bootstrap id, so two restores of one backup grant different lease ids.
+                0);
         StateImage image = new StateImage(
                 scalars,
                 all(backup.services(), this::restored),
@@ -75,7 +74,7 @@ public final class Restoration {
                 all(backup.holds(), hold -> new Hold(hold.service(), later(hold.untilMillis()), hold.enough())),
                 all(backup.clients(), this::restored),
                 all(backup.requests(), this::restored),
-                Agreement.NONE, // of nodes that are none of this cluster
+                Agreement.NONE, // the last consistency check was of the old cluster's nodes
                 new Access(
                         backup.access().closed(),
                         backup.access().revision(),
@@ -110,7 +109,7 @@ public final class Restoration {
         return check.isPlain() ? check : check.since(later(check.sinceMillis()));
     }
 
-    /** A lapsed lease stays lapsed until it is renewed: that it is behind its deadline is how a renewal knows. */
+    /** Renews a live lease. An expired lease keeps a deadline in the past, because that is how a renewal detects that it had expired. */
     private Lease restored(Lease lease) {
         if (lease.ttlMillis() == InstanceSpec.NO_TTL) {
             return lease;

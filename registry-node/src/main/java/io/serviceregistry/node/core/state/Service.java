@@ -5,10 +5,10 @@ import io.serviceregistry.node.core.model.ServiceKey;
 import org.pcollections.TreePMap;
 
 /**
- * A service with its instances, at least one.
+ * A service and its instances, of which there is at least one.
  *
- * @param instances by instance id, in ascending order
- * @param lapsed how many of them are lapsed: derived, so that answers and the governor need not count
- * @param modifiedRevision the revision at which any of its instances last changed, removals included
+ * @param instances the instances, sorted by id
+ * @param lapsed the number of expired instances; derived, so that queries and self-preservation need not count them
+ * @param modifiedRevision the revision of the last change to any of its instances, including removals
  */
 public record Service(ServiceKey key, TreePMap<String, Instance> instances, int lapsed, long modifiedRevision) {}

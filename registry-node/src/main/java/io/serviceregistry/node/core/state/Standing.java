@@ -4,15 +4,15 @@ import io.serviceregistry.node.core.model.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node's state compared with that of the others.
+ * The results of the consistency checks for one node.
  *
- * @param digest what the node said at the last comparison; null when it did not say
- * @param agreedIndex the last index compared at which it had the digest of a majority; 0 when it never had
- * @param differedIndex the last index compared at which it had not, though it said; 0 when that never happened
+ * @param digest the state digest that the node reported in the latest check, or null if it reported none
+ * @param agreedIndex the last compared log index at which its digest matched the majority's, or 0 if there is none
+ * @param differedIndex the last compared log index at which it had diverged, or 0 if there is none
  */
 public record Standing(String nodeId, @Nullable Long digest, long agreedIndex, long differedIndex)
         implements Fingerprint.Part {
-    /** True when the node's last word was not the majority's. */
+    /** Returns true if the node had diverged in its latest conclusive consistency check. */
     public boolean differs() {
         return differedIndex > agreedIndex;
     }

@@ -11,11 +11,11 @@ import io.serviceregistry.node.core.model.StatusOverride;
 import org.pcollections.TreePMap;
 
 /**
- * The whole replicated state at one log index: immutable, taken in constant time, shared freely between threads. What
- * snapshots are written from, states are restored from, and readers look at.
+ * An immutable copy of the whole replicated state at one log index. Created in constant time, and thread-safe. It is used to write
+ * snapshots, to restore the state machine, and to serve reads.
  *
- * @param instances the number of instances: derived
- * @param digest the state digest: derived, equal on all nodes at the same log index
+ * @param instances the number of instances; derived
+ * @param digest the state digest; derived, and equal on all nodes at the same log index
  */
 public record StateImage(
         Scalars scalars,
@@ -33,17 +33,15 @@ public record StateImage(
         TreePMap<Long, Deed> history,
         long digest) {
     /**
-     * The fields that stand alone.
+     * The single-valued fields of the replicated state.
      *
-     * @param term the term of the last entry applied
-     * @param logIndex the index of the last entry applied
+     * @param term the term of the last applied entry
+     * @param logIndex the index of the last applied entry
      * @param timeMillis the registry time
-     * @param nextLeaseId the number of the next lease
-     * @param graceUntilMillis no lease lapses before this time, within its own TTL after the deadline
-     * @param begunTerm the last term whose leader began it in the log
-     * @param forgottenUntilMillis requests issued at or before this time may be forgotten
-     * @param featureLevel see {@link FeatureLevel}
-     * @param foundingId the first lease id that the cluster counted from its clock; 0 until {@code FoundCluster} is applied
+     * @param graceUntilMillis the end of the new leader's grace period, which delays lease expiry by up to one TTL
+     * @param begunTerm the term of the last {@code BeginTerm} command that took effect
+     * @param forgottenUntilMillis outcomes of requests issued at or before this time may have been discarded
+     * @param foundingId the first lease id that the cluster derived from its clock; 0 until {@code FoundCluster} is applied
      */
     public record Scalars(
             long term,
@@ -58,7 +56,7 @@ public record StateImage(
             int featureLevel,
             long foundingId) {}
 
-    /** The state before the first entry. */
+    /** Returns the state before the first log entry. */
     public static StateImage empty() {
         return new StateImage(
                 new Scalars(0, 0, 0, 0, 1, 0, 0, 0, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0),
@@ -77,27 +75,25 @@ public record StateImage(
                 0);
     }
 
-    /** The revision of this state. */
     public long revision() {
         return scalars.revision();
     }
 
-    /** The feature level of this state. */
     public int featureLevel() {
         return scalars.featureLevel();
     }
 
-    /** The founding id of the cluster, or 0 if it has none yet. */
+    /** Returns the cluster's bootstrap id, or 0 if it has none yet. */
     public long foundingId() {
         return scalars.foundingId();
     }
 
-    /** The registry time of this state. */
+    /** Returns the registry time of this state. */
     public long timeMillis() {
         return scalars.timeMillis();
     }
 
-    /** The index of the last entry applied. */
+    /** Returns the index of the last applied log entry. */
     public long logIndex() {
         return scalars.logIndex();
     }

@@ -15,20 +15,22 @@ import java.util.TreeSet;
 import org.pcollections.TreePMap;
 
 /**
- * Holds a service when too many of its instances lapse at once: that is more likely a fault of the network, or ours,
- * than the death of them all.
+ * Puts a service into self-preservation if too many of its leases expire at once, because a network or registry failure is then more likely
+ * than the failure of all those instances.
  *
- * <p>A lapse counts for one TTL. While a service is held, none of its lapses is forgotten: they are the instances that
- * healthy answers go on including. Who lapsed longer ago stays out. None of a held service's instances is removed.
+ * <p>An expiry counts toward a mass expiry for one TTL. During self-preservation, none of the service's recorded expiries is discarded,
+ * queries for healthy instances still return those instances, and no instance of the service is removed. Instances that expired long before
+ * stay excluded.
  *
- * <p>From {@link io.serviceregistry.node.core.model.FeatureLevel#SILENT_PLACES} on, {@link Places} tells a cut from a death and
- * {@link Loss} whether the service needs a hold. A cut is noticed only as one TTL after the other runs out, so a lapse is then
- * remembered for longer than it counts: the service whose TTL is short is held with the others.
+ * <p>From {@link io.serviceregistry.node.core.model.FeatureLevel#SILENT_PLACES}, {@link Places} distinguishes a partition from a service
+ * failure, and {@link Loss} determines whether a service needs self-preservation. A partition shows only gradually, as leases with
+ * different TTLs expire. So an expiry stays recorded after it stops counting, and a service with a short TTL is preserved along with the
+ * others.
  *
- * <p>The lapses and the holds are replicated; counts and queues are derived from them, and equal what a restart derives.
+ * <p>The expiries and the preserved services are replicated. Counts and queues are derived from them, and are the same after a restart.
  */
 final class StormGovernor {
-    /** For how long a lapse that counts no more is remembered where places are judged: most TTLs are shorter. */
+    /** How long an expiry stays recorded after it stops counting, if partition detection is active. Longer than most TTLs. */
     static final long MEMORY_MILLIS = 60_000;
 
     private static final int LAPSE = 6;
@@ -40,10 +42,10 @@ final class StormGovernor {
     private final Table<ServiceKey, Hold> holds;
     private final SortedMap<ServiceKey, Count> counts = new TreeMap<>();
 
-    /** The lapses that count of services that are not held, in the order in which they cease to. */
+    /** The expiries that still count toward a mass expiry, ordered by when they stop counting. Excludes services in self-preservation. */
     private final NavigableSet<Lapse> byEnd = new TreeSet<>(BY_END);
 
-    /** Those that have ceased to, and are remembered. */
+    /** The expiries that no longer count toward a mass expiry, but are still recorded. */
     private final NavigableSet<Lapse> past = new TreeSet<>(BY_END);
 
     private final Places places;
@@ -55,26 +57,26 @@ final class StormGovernor {
         lapses.values().forEach(lapse -> count(lapse, nowMillis));
     }
 
-    /** True while a service is held. */
+    /** Returns true if the service is in self-preservation. */
     boolean holds(ServiceKey service) {
         return holds.find(service) != null;
     }
 
-    /** True while an instance is lapsed and its service held for that. */
+    /** Returns true if the instance has expired and self-preservation is retaining it. */
     boolean keeps(Instance instance) {
         return instance.lapsed()
                 && lapses.find(instance.leaseId()) != null
                 && holds(instance.key().service());
     }
 
-    /** A lease lapsed, of an instance in that zone. */
+    /** Records the expiry of a lease whose instance is in the given zone. */
     void lapsed(Lease lease, String zone, long nowMillis) {
         Lapse lapse = new Lapse(lease.id(), lease.key().service(), nowMillis + lease.ttlMillis(), false, zone);
         lapses.put(lapse.leaseId(), lapse);
         count(lapse, nowMillis);
     }
 
-    /** A lapsed instance was removed because it stayed silent: its lapse still counts. */
+    /** Records that the registry removed an expired instance. Its expiry still counts toward a mass expiry. */
     void removed(long leaseId) {
         Lapse lapse = lapses.find(leaseId);
         Count count = lapse == null ? null : counts.get(lapse.service());
@@ -92,7 +94,10 @@ final class StormGovernor {
         }
     }
 
-    /** A lapsed lease was renewed, or its holder is accounted for in another way. Ends a hold that waited for it alone. */
+    /**
+     * Discards the expiry of a lease that was renewed, replaced or deregistered. Ends self-preservation if this was the service's last
+     * retained instance.
+     */
     void recovered(long leaseId) {
         Lapse lapse = lapses.find(leaseId);
         if (lapse != null) {
@@ -104,7 +109,7 @@ final class StormGovernor {
         }
     }
 
-    /** Registry time has moved: ceases to count the lapses whose time is over. */
+    /** Stops counting the expiries whose counting period has ended by the given registry time. */
     void age(long nowMillis) {
         while (!byEnd.isEmpty() && byEnd.first().countsUntilMillis() <= nowMillis) {
             Lapse over = byEnd.first();
@@ -114,14 +119,16 @@ final class StormGovernor {
         }
     }
 
-    /** Forgets the lapses that have ceased to count for as long as given. */
+    /** Discards the expiries that stopped counting at least {@code memoryMillis} ago. */
     void forgetOld(long nowMillis, long memoryMillis) {
         while (!past.isEmpty() && past.first().countsUntilMillis() + memoryMillis <= nowMillis) {
             forget(past.first());
         }
     }
 
-    /** The services that are not held, and lost someone in one of these places who is remembered. */
+    /**
+     * Returns the services that are not in self-preservation and have a recorded expiry of a still registered instance in one of the zones.
+     */
     SortedSet<ServiceKey> strickenIn(SortedSet<String> zones) {
         boolean everywhere = zones.contains(Places.REGISTRY);
         SortedSet<ServiceKey> stricken = new TreeSet<>();
@@ -135,7 +142,7 @@ final class StormGovernor {
         return stricken;
     }
 
-    /** True when enough of a service lapsed to hold it, given the number of its instances now. */
+    /** Returns true if enough of a service's leases have expired to start self-preservation, given its current number of instances. */
     boolean isStorm(ServiceKey service, int instances, ClusterSettings settings) {
         Count count = counts.get(service);
         if (count == null) {
@@ -146,13 +153,13 @@ final class StormGovernor {
         return lapsed >= settings.stormMinLapses() && lapsed * 100 > all * settings.stormPercent();
     }
 
-    /** The lapses of a service that count. */
+    /** Returns the recorded lease expiries of a service, including those that no longer count. */
     List<Lapse> lapsesOf(ServiceKey service) {
         Count count = counts.get(service);
         return count == null ? List.of() : List.copyOf(count.lapses.values());
     }
 
-    /** Begins to hold a service; all of its lapses count, for as long as it is held. */
+    /** Starts self-preservation for a service. All its recorded expiries count until self-preservation ends. */
     void hold(Hold hold) {
         holds.put(hold.service(), hold);
         for (Lapse lapse : lapsesOf(hold.service())) {
@@ -163,7 +170,7 @@ final class StormGovernor {
         }
     }
 
-    /** True when as many instances are alive as the hold of their service was to wait for. */
+    /** Returns true if the service is in self-preservation and has enough live instances to leave it. */
     boolean hasEnough(Service service) {
         Hold hold = holds.find(service.key());
         return hold != null
@@ -171,7 +178,7 @@ final class StormGovernor {
                 && service.instances().size() - service.lapsed() >= hold.enough();
     }
 
-    /** Ends the hold of a service; its lapses so far do not count any more. */
+    /** Ends self-preservation for a service, and discards its recorded expiries. */
     void release(ServiceKey service) {
         if (holds(service)) {
             lapsesOf(service).forEach(this::forget);
@@ -179,7 +186,7 @@ final class StormGovernor {
         }
     }
 
-    /** The services whose holds have lasted as long as they may. */
+    /** Returns the services whose self-preservation has reached its maximum duration. */
     List<ServiceKey> due(long nowMillis) {
         List<ServiceKey> due = new ArrayList<>();
         for (Hold hold : holds.map().values()) {
@@ -233,7 +240,7 @@ final class StormGovernor {
         }
     }
 
-    /** The counting lapses of a service by lease, and how many of them are of instances that are gone. */
+    /** The recorded expiries of one service by lease id, and how many of their instances have been removed. */
     private static final class Count {
         private final SortedMap<Long, Lapse> lapses = new TreeMap<>();
         private int removed;

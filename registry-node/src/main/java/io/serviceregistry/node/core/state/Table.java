@@ -5,26 +5,25 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * A replicated map that keeps the sum of its values' fingerprints, so that no change can escape the state digest.
+ * A replicated map that maintains the sum of its values' fingerprints, so that every change is reflected in the state digest.
  *
- * <p>The map is persistent: {@link #map()} is a free, immutable picture of this moment. Values hold their own keys.
+ * <p>The map is persistent, so {@link #map()} returns an immutable copy at no cost. Values contain their own keys.
  */
 final class Table<K extends Comparable<? super K>, V extends Fingerprint.Part> {
     private final int kind;
     private TreePMap<K, V> map;
     private long sum;
 
-    /** The key that was used last, and its value: a command looks up the same key several times. */
+    /** Cache of the last lookup, because a command looks up the same key several times. */
     private @Nullable K lastKey;
 
     private @Nullable V lastValue;
 
-    /** An empty table; {@code kind} tells its values from those of other tables. */
+    /** Creates an empty map. {@code kind} distinguishes the fingerprints of its values from those of other maps. */
     Table(int kind) {
         this(kind, TreePMap.empty());
     }
 
-    /** A table of the given values. */
     Table(int kind, TreePMap<K, V> map) {
         this.kind = kind;
         this.map = map;
@@ -33,7 +32,7 @@ final class Table<K extends Comparable<? super K>, V extends Fingerprint.Part> {
         }
     }
 
-    /** The value of a key. */
+    /** Returns the value for a key, or null if there is none. */
     @Nullable
     V find(K key) {
         if (!key.equals(lastKey)) {
@@ -43,7 +42,6 @@ final class Table<K extends Comparable<? super K>, V extends Fingerprint.Part> {
         return lastValue;
     }
 
-    /** Puts a value in place of the former one. */
     void put(K key, V value) {
         V former = find(key);
         sum += fingerprint(value) - (former == null ? 0 : fingerprint(former));
@@ -51,7 +49,6 @@ final class Table<K extends Comparable<? super K>, V extends Fingerprint.Part> {
         lastValue = value;
     }
 
-    /** Takes a value out, if it is there. */
     void remove(K key) {
         V former = find(key);
         if (former != null) {
@@ -61,17 +58,16 @@ final class Table<K extends Comparable<? super K>, V extends Fingerprint.Part> {
         }
     }
 
-    /** How many values. */
     int size() {
         return map.size();
     }
 
-    /** The values of this moment, in the order of their keys. */
+    /** Returns an immutable copy of the current entries, sorted by key. */
     TreePMap<K, V> map() {
         return map;
     }
 
-    /** The sum of the values' fingerprints, whatever the order they came in. */
+    /** Returns the sum of the values' fingerprints, which is independent of insertion order. */
     long sum() {
         return sum;
     }

@@ -11,13 +11,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which services have instances in a zone, and how many: derived from the catalog, so that what is done to a zone looks at those
- * services alone. It holds a number for each zone of a service, not an entry for each instance.
+ * An index from each zone to the services that have instances in it, so that an operation on a zone scans only those services. Derived from
+ * the catalog. It stores one count per zone and service, not one entry per instance.
  */
 final class ZoneIndex {
     private final SortedMap<ZoneKey, SortedMap<ServiceKey, Integer>> counts = new TreeMap<>();
 
-    /** An instance of a service has taken the place of its former self; null where it was not, or is not any more. */
+    /** Updates the index after an instance changed. {@code former} is null if it was added, and {@code now} is null if it was removed. */
     void moved(ServiceKey service, @Nullable Instance former, @Nullable Instance now) {
         String from = former == null ? "" : former.spec().zone();
         String to = now == null ? "" : now.spec().zone();
@@ -46,7 +46,7 @@ final class ZoneIndex {
         }
     }
 
-    /** The services with an instance in a zone, in the order of their names. */
+    /** Returns the services that have an instance in the zone, sorted by key. */
     SortedSet<ServiceKey> services(ZoneKey zone) {
         SortedMap<ServiceKey, Integer> services = counts.get(zone);
         return services == null ? new TreeSet<>() : new TreeSet<>(services.keySet());

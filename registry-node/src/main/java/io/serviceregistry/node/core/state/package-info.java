@@ -1,6 +1,5 @@
 /**
- * The replicated state and its apply: tables of immutable values that keep a running digest. Single-threaded; readers
- * get images.
+ * The replicated state machine: tables of immutable values that maintain a running digest. Single-threaded; readers get immutable copies.
  */
 @NullMarked
 package io.serviceregistry.node.core.state;

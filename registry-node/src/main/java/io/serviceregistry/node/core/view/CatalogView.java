@@ -17,44 +17,44 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.pcollections.TreePMap;
 
-/** What readers ask of an image. Immutable; any thread. */
+/** Read-only queries on an immutable copy of the state. Thread-safe. */
 public record CatalogView(StateImage image) {
-    /** An instance, in whatever status. */
+    /** Returns the instance regardless of its status, or empty if it is not registered. */
     public Optional<InstanceView> find(InstanceKey key) {
         return service(key.service()).flatMap(service -> service.find(key.instanceId()));
     }
 
-    /** A service as readers see it, if it has an instance. */
+    /** Returns a view of the service, or empty if it has no instances. */
     public Optional<ServiceView> service(ServiceKey key) {
         return findService(key).map(service -> new ServiceView(image, service));
     }
 
-    /** The instances of a service in the order of their ids; none when there is no such service. */
+    /** Returns the instances of a service sorted by id, or an empty list if the service does not exist. */
     public List<InstanceView> instancesOf(ServiceKey key) {
         return service(key).map(ServiceView::instances).orElse(List.of());
     }
 
-    /** A service, if it has an instance. */
+    /** Returns the service, or empty if it has no instances. */
     public Optional<Service> findService(ServiceKey key) {
         return Optional.ofNullable(image.services().get(key));
     }
 
-    /** How many instances all services have. */
+    /** Returns the total number of instances. */
     public int size() {
         return image.instances();
     }
 
-    /** How many instances a service has. */
+    /** Returns the number of instances of a service. */
     public int sizeOf(ServiceKey key) {
         return findService(key).map(service -> service.instances().size()).orElse(0);
     }
 
-    /** At most {@code limit} services of a namespace whose names follow {@code after}, in the order of their names. */
+    /** Returns up to {@code limit} services of a namespace whose names sort after {@code after}, in name order. */
     public List<Service> services(String namespace, String after, int limit) {
         return services(namespace, after, limit, service -> true);
     }
 
-    /** The same of the services that are shown. */
+    /** Returns a page of a namespace's services in name order, counting only those that match the predicate. */
     public List<Service> services(String namespace, String after, int limit, Predicate<ServiceKey> shown) {
         List<Service> page = new ArrayList<>();
         ServiceKey key = image.services().higherKey(new ServiceKey(namespace, after));
@@ -67,17 +67,20 @@ public record CatalogView(StateImage image) {
         return page;
     }
 
-    /** The instances of a service found in this view. */
+    /** Returns the instances of a service that was obtained from this view. */
     public List<InstanceView> views(Service service) {
         return new ServiceView(image, service).instances();
     }
 
-    /** The same instances, created one at a time. */
+    /** Returns a lazy iterator over the instances of a service that was obtained from this view. */
     public Iterator<InstanceView> iterate(Service service) {
         return new ServiceView(image, service).iterator();
     }
 
-    /** This view without leases and request outcomes. Every renewal replaces these, so a view that is kept for long should not hold them. */
+    /**
+     * Returns this view without leases, request outcomes and history. Writes constantly replace these, so a long-lived view should not
+     * retain them.
+     */
     public CatalogView catalogOnly() {
         return new CatalogView(new StateImage(
                 image.scalars(),
@@ -96,7 +99,7 @@ public record CatalogView(StateImage image) {
                 image.digest()));
     }
 
-    /** True when the name of a service of that namespace begins so. */
+    /** Returns true if the namespace has a service whose name starts with the given prefix. */
     public boolean hasServiceBeginning(ServiceKey beginning) {
         ServiceKey next = image.services().ceilingKey(beginning);
         return next != null
@@ -104,7 +107,7 @@ public record CatalogView(StateImage image) {
                 && next.service().startsWith(beginning.service());
     }
 
-    /** Of all instances of a namespace, the oldest registration first. */
+    /** Returns the keys of all instances in a namespace, oldest registration first. */
     public List<InstanceKey> keysByAge(String namespace) {
         return services(namespace, "", Integer.MAX_VALUE).stream()
                 .flatMap(service -> service.instances().values().stream())
@@ -113,12 +116,12 @@ public record CatalogView(StateImage image) {
                 .toList();
     }
 
-    /** True while the storm governor holds the service. */
+    /** Returns true if the service is in self-preservation. */
     public boolean holds(ServiceKey service) {
         return image.holds().containsKey(service);
     }
 
-    /** How many instances are registered where an override would be on. */
+    /** Returns the number of registered instances in the scope of a status override. */
     public int registered(OverrideScope scope) {
         return scope.map(
                 instance -> find(instance).isPresent() ? 1 : 0,
@@ -131,12 +134,12 @@ public record CatalogView(StateImage image) {
                         .count());
     }
 
-    /** The lease of an id, if it is alive or lapsed. */
+    /** Returns the lease, whether live or expired, or empty if it does not exist. */
     public Optional<Lease> findLease(long leaseId) {
         return Optional.ofNullable(image.leases().get(leaseId));
     }
 
-    /** Returns the founding id of the cluster, or 0 if it has none yet. */
+    /** Returns the cluster's bootstrap id, or 0 if it has none yet. */
     public long foundingId() {
         return image.foundingId();
     }

@@ -5,35 +5,31 @@ import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Chooses instances by what they say of themselves: by tags, zone and metadata. All terms must hold.
- *
- * <p>Immutable.
- */
+/** An immutable filter on the tags, zone and metadata of instances. An instance must match all terms. */
 public record Selector(List<Term> terms) {
-    /** Chooses every instance. */
+    /** The selector that matches every instance. */
     public static final Selector ALL = new Selector(List.of());
 
     public Selector {
         terms = List.copyOf(terms);
     }
 
-    /** What a term looks at. */
+    /** The instance attribute that a selector term tests. */
     public enum Subject {
-        /** Whether there is a tag of that name. */
+        /** Tests whether the instance has the named tag. */
         TAG,
-        /** The zone; the name is empty. */
+        /** Tests the instance's zone. The term's name is empty. */
         ZONE,
-        /** The metadata of that name. */
+        /** Tests the value of the named metadata entry. */
         METADATA
     }
 
     /**
-     * One condition.
+     * One condition of a selector.
      *
-     * @param name of the tag or the metadata
-     * @param values of which the subject must have one; empty for a tag
-     * @param negated true when it must not. A metadata entry that is not there has none of the values
+     * @param name the tag or metadata key
+     * @param values the accepted values; empty for a tag
+     * @param negated true to invert the condition. A missing metadata entry matches none of the values
      */
     public record Term(Subject subject, String name, TermValues values, boolean negated) {
         public Term(Subject subject, String name, SortedSet<String> values, boolean negated) {
@@ -54,7 +50,7 @@ public record Selector(List<Term> terms) {
         }
     }
 
-    /** True when all terms hold. */
+    /** Returns true if the instance matches all terms. */
     public boolean matches(InstanceSpec spec) {
         for (Term term : terms) {
             if (!term.holds(spec)) {
@@ -64,7 +60,7 @@ public record Selector(List<Term> terms) {
         return true;
     }
 
-    /** What it takes in memory, roughly. Whoever keeps callers' selectors counts this. */
+    /** Returns the approximate heap size of this selector. Code that retains a client's selector must account for it. */
     public long heapBytes() {
         long bytes = 0;
         for (Term term : terms) {

@@ -15,14 +15,14 @@ import java.util.Optional;
 import org.pcollections.TreePMap;
 
 /**
- * A service with everything that decides how readers see its instances: what they say of themselves, operators' overrides, and
- * the storm governor's hold. Their leases are not part of it. Immutable; any thread.
+ * A service with everything that determines how readers see its instances: their specs, the status overrides and the self-preservation
+ * state. Does not include leases. Immutable and thread-safe.
  */
 public final class ServiceView {
     private final Service service;
     private final TreePMap<OverrideScope, StatusOverride> overrides;
     private final boolean held;
-    /** The lapses that count; none unless the service is held, as they decide nothing then. */
+    /** The recorded lease expiries. Empty unless the service is in self-preservation, because they have no effect on reads otherwise. */
     private final TreePMap<Long, Lapse> lapses;
 
     ServiceView(StateImage image, Service service) {
@@ -32,12 +32,12 @@ public final class ServiceView {
         this.lapses = held ? image.lapses() : TreePMap.empty();
     }
 
-    /** True while the storm governor holds it. */
+    /** Returns true if the service is in self-preservation. */
     public boolean held() {
         return held;
     }
 
-    /** Its instances in the order of their ids. */
+    /** Returns the service's instances, sorted by id. */
     public List<InstanceView> instances() {
         Collection<Instance> instances = service.instances().values();
         List<InstanceView> views = new ArrayList<>(instances.size());
@@ -49,14 +49,14 @@ public final class ServiceView {
         return service.instances().values().stream().map(this::view).iterator();
     }
 
-    /** One of its instances, in whatever status. */
+    /** Returns the instance regardless of its status, or empty if it is not registered. */
     public Optional<InstanceView> find(String instanceId) {
         return Optional.ofNullable(service.instances().get(instanceId)).map(this::view);
     }
 
     /**
-     * True when it is made of the very same parts as another one, and so shows the same instances in the same way. The parts are
-     * values, so nothing can have changed in them. False says nothing: equal parts may have been made twice.
+     * Returns true if both views consist of the same immutable objects, and so show the same instances in the same state. False does not
+     * imply a difference, because equal objects may have been created twice.
      */
     @SuppressWarnings("ReferenceEquality")
     public boolean isMadeOfTheSameAs(ServiceView other) {

@@ -3,9 +3,10 @@ package io.serviceregistry.node.core.view;
 import java.util.SortedSet;
 
 /**
- * The values of a term of a {@link Selector}. Each watch keeps its selector, and a set of short strings takes forty times its text.
+ * The values of a {@link Selector} term, packed into one string. Each watch retains its selector, and a set of short strings would need
+ * forty times the memory of their text.
  *
- * @param packed the values in their order, each after a character that is its length
+ * @param packed the sorted values, each prefixed with one character that encodes its length
  */
 public record TermValues(String packed) {
     static TermValues of(SortedSet<String> values) {

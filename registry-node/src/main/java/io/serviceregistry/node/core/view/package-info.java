@@ -1,6 +1,4 @@
-/**
- * The state as readers see it: immutable, taken after each entry, shared freely between threads.
- */
+/** Read-only views of the state. They are immutable, created after each log entry, and thread-safe. */
 @NullMarked
 package io.serviceregistry.node.core.view;
 

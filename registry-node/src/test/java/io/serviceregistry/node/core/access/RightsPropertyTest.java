@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-/** Rights against a reference that is too short to be wrong. */
+/** Compares permission checks with a trivial reference implementation. */
 class RightsPropertyTest {
     private static final List<String> NAMES = List.of("", "f", "foo", "Foo", "foobar", "föö", "bar");
     private static final List<String> CALLERS =

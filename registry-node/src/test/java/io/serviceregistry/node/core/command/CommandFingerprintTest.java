@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The fingerprint that tells a repeated request from another one under the same id. */
+/** Tests the command fingerprint, which distinguishes a retry from a different request with the same request id. */
 class CommandFingerprintTest {
     private static final List<Command> COMMANDS = List.of(
             new RegisterInstance(
@@ -70,7 +70,7 @@ class CommandFingerprintTest {
             new ReportCheck(key("payments/i-3"), 1, "ready", CheckStatus.PASSING, "ok", Fixtures.probe("/")),
             new RemoveCritical(1, List.of(2L, 4L)));
 
-    /** Not records: its ids are an array. */
+    /** Listed separately because {@code RenewLeases} is not a record, so its variants cannot be generated. */
     private static final List<RenewLeases> RENEWALS =
             List.of(renew(), renew(1), renew(2), renew(1, 2), renew(1, 3), renew(1, 2, 3));
 

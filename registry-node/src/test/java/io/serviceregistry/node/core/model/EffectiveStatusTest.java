@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** One status out of lease, override, checks and report. */
+/** Tests how lease expiry, status override, health checks and reported status combine into the effective status. */
 class EffectiveStatusTest {
     private static final Moment THEN = new Moment(1, 1_000);
 

@@ -91,7 +91,7 @@ class MetadataTest {
         assertThatThrownBy(() -> Metadata.copyOf(tree(0)).firstKey()).isInstanceOf(NoSuchElementException.class);
     }
 
-    /** Keys "k01" and on. */
+    /** Returns a map with the keys "k01", "k02" and so on. */
     private static SortedMap<String, String> tree(int size) {
         SortedMap<String, String> tree = new TreeMap<>();
         for (int i = size; i > 0; i--) {

@@ -14,7 +14,7 @@ import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.testkit.LoggedRegistry;
 import org.junit.jupiter.api.Test;
 
-/** A registration with an expected revision, which the read-modify-write calls of the Consul and Eureka APIs use. */
+/** Tests registration with an expected revision, which the read-modify-write calls of the Consul and Eureka APIs use. */
 class ConditionalRegistrationTest {
     private static final String INSTANCE = "payments/i-1";
 
@@ -39,7 +39,7 @@ class ConditionalRegistrationTest {
         assertThat(registry.apply(registerAt(1, 7))).isEqualTo(Outcome.rejected(Rejection.INSTANCE_NOT_FOUND));
     }
 
-    /** Released nodes of level 5 ignored it, and their logs must replay to the same state. */
+    /** Released nodes at level 5 ignored the expected revision, and their logs must replay to the same state. */
     @Test
     void level5IgnoresTheExpectedRevision() {
         raiseTo(FeatureLevel.PROBES);

@@ -13,7 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** What happened in a log: every kind of change, nearly every kind of refusal, holds, and requests repeated. */
+/** Checks that a random log exercised every change reason, nearly every rejection reason, self-preservation and retried requests. */
 final class Eventfulness {
     private final Set<ChangeReason> reasons = EnumSet.noneOf(ChangeReason.class);
     private final Set<Rejection> rejections = EnumSet.noneOf(Rejection.class);
@@ -51,7 +51,7 @@ final class Eventfulness {
                         Rejection.TOO_MANY_REQUESTS_REMEMBERED,
                         Rejection.CHECK_NOT_FOUND,
                         Rejection.PROBE_REFUSED,
-                        // Random logs with callers are in GrantsAgreeWithNodeTest.
+                        // GrantsAgreeWithNodeTest covers the access control rejections, using random logs with callers.
                         Rejection.UNAUTHENTICATED,
                         Rejection.PERMISSION_DENIED,
                         Rejection.PERMISSION_CHANGED,

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** A request takes effect once, however often it is tried. */
+/** Tests that a request takes effect only once, however often it is retried. */
 class ExactlyOnceTest {
     private static final String INSTANCE = "payments/i-3";
     private static final long WINDOW = ClusterSettings.DEFAULT.requestWindowMillis();
@@ -164,7 +164,7 @@ class ExactlyOnceTest {
             registry.apply(new AdoptSettings(settings(10_000, 1_000)));
             registry.request(request("later", 1), register(INSTANCE));
             registry.advance(10_000);
-            // The client that came first is looked at last: its time was set by the longer window.
+            // The first client is cleaned up last, because its cleanup was scheduled under the longer window.
             assertThat(registry.image().clients()).containsOnlyKeys("early");
         }
 
@@ -201,10 +201,11 @@ class ExactlyOnceTest {
             RequestId delayed = request("client", 2, 2);
             registry.request(delayed, updateWeight(INSTANCE, UpdateInstance.ANY, 7));
             registry.advance(1);
-            // The client has the answer of 2 and goes on to 3, which is dropped: nothing of the client is remembered.
+            // The client acknowledges request 2 in request 3, which misses its deadline, so none of its outcomes
+            // remains stored.
             registry.request(request("client", 3, 3), registry.timeMillis() - 1, register("orders/i-1"));
             registry.apply(updateWeight(INSTANCE, UpdateInstance.ANY, 8));
-            registry.advance(1); // a window after its first request, the client is looked at
+            registry.advance(1); // one window after the client's first request
             assertThat(rejection(registry.request(delayed, updateWeight(INSTANCE, UpdateInstance.ANY, 7))))
                     .isEqualTo(Rejection.REQUEST_TOO_OLD);
             assertThat(registry.instance(INSTANCE).instance().spec().weight()).isEqualTo(8);
@@ -214,7 +215,7 @@ class ExactlyOnceTest {
 
         @Test
         void isForgottenWithItsClientWhateverItsNumber() {
-            registry.request(request("client", -1, 1), register(INSTANCE)); // the largest number there is, on the wire
+            registry.request(request("client", -1, 1), register(INSTANCE)); // the largest unsigned value on the wire
             registry.advance(WINDOW);
             assertThat(registry.image().requests()).isEmpty();
         }
@@ -275,7 +276,8 @@ class ExactlyOnceTest {
         void isNeverFullerThanItsLimit() {
             small.request(request("one", 1), register(INSTANCE));
             small.request(request("one", 2), register(INSTANCE));
-            assertThat(rejection(small.request(request("two", 1), register(INSTANCE)))) // would take two places
+            // needs two slots: session and outcome
+            assertThat(rejection(small.request(request("two", 1), register(INSTANCE))))
                     .isEqualTo(Rejection.TOO_MANY_REQUESTS_REMEMBERED);
             assertThat(small.request(request("one", 3), register(INSTANCE)).changes())
                     .isNotNull();

@@ -8,7 +8,7 @@ import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.testkit.LoggedRegistry;
 import org.junit.jupiter.api.Test;
 
-/** How much of the log's language is in use. */
+/** Tests how the cluster's feature level is raised and persisted. */
 class FeatureLevelTest {
     private final LoggedRegistry registry = LoggedRegistry.started();
 

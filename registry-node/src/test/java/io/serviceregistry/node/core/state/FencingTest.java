@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Who an instance belongs to, and what everyone else is told. */
+/** Tests lease fencing: which lease owns an instance, and how requests with any other lease are rejected. */
 class FencingTest {
     private static final String INSTANCE = "payments/i-3";
 
@@ -75,7 +75,7 @@ class FencingTest {
 
         @Test
         void anExpiryOfTheFormerLeaseDoesNotTouchTheNewer() {
-            registry.advance(Fixtures.TTL_MILLIS); // both were granted at the same registry time
+            registry.advance(Fixtures.TTL_MILLIS); // both leases were granted at the same registry time
             registry.renew(newer);
             registry.expire(former, newer);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);

@@ -31,7 +31,7 @@ import io.serviceregistry.node.testkit.LoggedRegistry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the state keeps of checks and origins. */
+/** Tests which health check results and protocol-specific data survive updates and re-registration. */
 class FindingsTest {
     private static final String I1 = "shop/i-1";
     private static final Probe PROBE = Fixtures.probe("/ready");

@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Writes are judged when they are applied. */
+/** Tests that writes are authorized when they are applied. */
 class GrantsTest {
     private static final Outcome DENIED = Outcome.rejected(Rejection.PERMISSION_DENIED);
     private static final Outcome UNKNOWN = Outcome.rejected(Rejection.UNAUTHENTICATED);
@@ -147,7 +147,7 @@ class GrantsTest {
         assertThat(grants.set(grant("t0", Rule.EVERYTHING), new Moment(2, 1))).isEqualTo(Outcome.DONE);
     }
 
-    /** Each time on a node that has just read its snapshot. */
+    /** Restarts the registry from its state image, and then applies the command. */
     private Outcome apply(LoggedCommand command) {
         long digest = registry.digest();
         registry.restart();

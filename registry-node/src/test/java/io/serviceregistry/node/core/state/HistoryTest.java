@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-/** Who changed what, in bounded room. */
+/** Tests the content and the size limits of the change history. */
 class HistoryTest {
     private final History history = new History(TreePMap.empty());
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
 class IdMapPropertyTest {
-    /** Ids lie around these: where the trie gets a level, where a restore jumps to, and at the ends of the numbers. */
+    /** Test ids cluster around these values: where the trie gains a level, the lease id offset of a restore, and the limits of a long. */
     private static final long[] PLACES = {16, 256, 4_096, 1_000_000_000, Long.MAX_VALUE, 0};
 
     @Test

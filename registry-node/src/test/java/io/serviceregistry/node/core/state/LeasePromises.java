@@ -21,14 +21,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is promised of leases, checked from outside: from the commands and the changes alone, with a memory of its own of
- * when each lease was renewed and which lease each instance had last.
+ * Checks the lease guarantees using only commands and their changes. It independently tracks when each lease was renewed, and the latest
+ * lease of each instance.
  */
 final class LeasePromises {
     private final SortedMap<Long, Long> renewedAt = new TreeMap<>();
     private final SortedMap<InstanceKey, Long> newest = new TreeMap<>();
 
-    /** Takes in a command, what it came to, and the state after it. */
+    /** Checks one command, given its result and the state after it. */
     void follow(Command command, Applied applied, StateImage after) {
         if (command instanceof RenewLeases renewal && applied.result().outcome() instanceof Outcome.Renewed outcome) {
             for (int i = 0; i < renewal.size(); i++) {
@@ -88,7 +88,7 @@ final class LeasePromises {
         }
     }
 
-    /** No lease lapses before max(deadline, min(graceUntil, deadline + TTL)). */
+    /** Asserts that a lease did not expire before max(deadline, min(graceUntil, deadline + TTL)). */
     private void checkSilence(@Nullable InstanceView was, StateImage after) {
         Instance instance = Objects.requireNonNull(was).instance();
         long ttl = instance.spec().ttlMillis();
@@ -103,7 +103,7 @@ final class LeasePromises {
         assertThat(after.scalars().begunTerm()).isEqualTo(after.scalars().term());
     }
 
-    /** None is removed sooner than it asked for, and none while its service is held. */
+    /** Asserts that an instance was not removed before its removal delay ended, or during self-preservation. */
     private void checkRemoval(@Nullable InstanceView was, StateImage after) {
         Instance instance = Objects.requireNonNull(was).instance();
         assertThat(instance.spec().removeAfterMillis()).isNotEqualTo(InstanceSpec.NEVER_REMOVE);
@@ -117,7 +117,10 @@ final class LeasePromises {
         }
     }
 
-    /** A check removes none sooner than it asked for, within a new leader's grace, or while its service is held. */
+    /**
+     * Asserts that a critical health check did not remove an instance before its removal delay ended, within a new leader's grace period,
+     * or during self-preservation.
+     */
     private static void checkCritical(@Nullable InstanceView was, StateImage after) {
         Instance instance = Objects.requireNonNull(was).instance();
         assertThat(after.holds()).doesNotContainKey(instance.key().service());

@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Who is alive, and for how long silence is forgiven. */
+/** Tests lease expiry, renewal, the grace period after a leader change, and the removal of expired instances. */
 class LeaseTest {
     private static final String INSTANCE = "payments/i-3";
 
@@ -73,8 +73,8 @@ class LeaseTest {
 
         @Test
         void aRenewalEarlierInTheLogWins() {
-            registry.advance(TTL_MILLIS); // overdue: the leader decides to expire it
-            registry.renew(lease); // but a renewal is logged first
+            registry.advance(TTL_MILLIS); // overdue: the leader decides to expire the lease
+            registry.renew(lease); // the renewal is logged before the expiry
             registry.expire(lease);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
         }
@@ -102,7 +102,7 @@ class LeaseTest {
             registry.advance(1_000);
             registry.renew(lease);
             registry.advance(10 * TTL_MILLIS);
-            registry.expire(lease); // overdue, but the decision is about another renewal
+            registry.expire(lease); // overdue, but the command has a stale renewal count
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
         }
 
@@ -111,7 +111,7 @@ class LeaseTest {
             registry.apply(deregister(INSTANCE, lease.id()));
             registry.register(INSTANCE);
             registry.advance(TTL_MILLIS);
-            registry.expire(lease); // decided before the second registration, logged after it
+            registry.expire(lease); // proposed before the second registration, logged after it
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
         }
 
@@ -172,7 +172,7 @@ class LeaseTest {
         @Test
         void noLeaseLapsesWhileANewLeadersGraceRuns() {
             registry.advance(TTL_MILLIS - 1);
-            registry.changeLeader(); // the holder could not renew while nobody led
+            registry.changeLeader(); // the client could not renew while there was no leader
             registry.advance(grace - 1);
             registry.expire(lease);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
@@ -204,7 +204,7 @@ class LeaseTest {
         @Test
         void changesOfLeaderWithoutEndDoNotKeepTheDeadBeyondTwoTtls() {
             long granted = registry.timeMillis();
-            for (int leader = 0; leader < 15; leader++) { // one every 3 s, for 3 TTLs
+            for (int leader = 0; leader < 15; leader++) { // one leader change every 3 s, for 3 TTLs
                 registry.changeLeader();
                 for (int tick = 0; tick < 30; tick++) {
                     registry.advance(100);
@@ -247,7 +247,7 @@ class LeaseTest {
         void removalCountsFromTheLapseNotFromTheDeadline() {
             registry.register(INSTANCE);
             registry.advance(TTL_MILLIS + REMOVE_AFTER_MILLIS);
-            registry.expireAll(); // late: it lapses only now
+            registry.expireAll(); // the lease expires only now, long after its deadline
             assertThat(registry.find(INSTANCE)).isNotNull();
         }
 
@@ -352,7 +352,7 @@ class LeaseTest {
             registry.renew(lease);
             lapse();
             registry.advance(REMOVE_AFTER_MILLIS);
-            registry.expire(seen); // due, but the decision is about another silence
+            registry.expire(seen); // due for removal, but the command has a stale renewal count
             assertThat(registry.find(INSTANCE)).isNotNull();
             registry.expire(registry.seen(lease));
             assertThat(registry.find(INSTANCE)).isNull();

@@ -12,7 +12,7 @@ import io.serviceregistry.node.core.model.LeaseRef;
 import io.serviceregistry.node.testkit.LoggedRegistry;
 import org.junit.jupiter.api.Test;
 
-/** Reaching a limit is a clear answer with the limit in it. */
+/** Tests that a registration beyond an instance limit is rejected, and that the rejection includes the limit. */
 class LimitsTest {
     private static final ClusterSettings TWO_PER_SERVICE_THREE_IN_ALL =
             new ClusterSettings(5_000, 600_000, 1_000, 2, 3, 50, 5, 600_000);

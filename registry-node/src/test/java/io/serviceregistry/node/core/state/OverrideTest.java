@@ -22,7 +22,7 @@ import io.serviceregistry.node.testkit.LoggedRegistry;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** An operator's word on an instance. */
+/** Tests status overrides on single instances. */
 class OverrideTest {
     private static final String INSTANCE = "payments/i-3";
 
@@ -130,7 +130,7 @@ class OverrideTest {
             registry.endDue();
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
             registry.advance(1);
-            assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN); // time alone ends nothing
+            assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN); // expiry requires a command
             registry.endDue();
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
             assertThat(registry.lastChanges()).extracting(Change::reason).containsExactly(ChangeReason.OVERRIDDEN);

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
-/** The laws of the state, on logs made up from seeds. */
+/** Checks the invariants of the state machine on seeded random logs. */
 class RegistryStatePropertyTest {
     private static final int SEEDS = 10;
     private static final int ENTRIES = 400;
@@ -69,7 +69,7 @@ class RegistryStatePropertyTest {
                 if (i % 40 == 0) {
                     assertThat(new RegistryState(live.image()))
                             .usingRecursiveComparison()
-                            .ignoringFields("commandIndex") // of the entry, not of the state
+                            .ignoringFields("commandIndex") // position within the entry, not replicated state
                             .ignoringFieldsMatchingRegexes(".*\\.last(Key|Value|Service)") // caches of the last lookup
                             .isEqualTo(live);
                 }
@@ -84,7 +84,8 @@ class RegistryStatePropertyTest {
             RegistryState together = empty();
             RegistryState apart = empty();
             for (int i = 0; i < ENTRIES; i++) {
-                // Without requests: a remembered one tells its place in the log, which is another one here.
+                // Drop the request ids: a stored outcome includes its position in the log, which differs between the
+                // two runs.
                 LogEntry entry = withoutRequests(log.next(together.image()));
                 List<Applied> expected = apply(together, entry);
                 assertThat(applyApart(apart, entry))
@@ -180,7 +181,7 @@ class RegistryStatePropertyTest {
         });
     }
 
-    /** Nothing of the above says anything about a log in which nothing happens. */
+    /** Guards the other properties against passing vacuously, on logs in which nothing happens. */
     @Test
     void theLogsAreEventful() {
         check(seed -> {
@@ -218,7 +219,7 @@ class RegistryStatePropertyTest {
         List<Applied> applied = new ArrayList<>();
         for (LoggedCommand command : entry.commands()) {
             EntryHeader header = entry.header();
-            if (!applied.isEmpty()) { // the first has moved registry time; the others must not
+            if (!applied.isEmpty()) { // only the first command's entry may advance registry time
                 header = new EntryHeader(header.term(), header.logIndex(), header.proposerTerm(), 0);
             }
             applied.addAll(apply(state, new LogEntry(header, List.of(command))));

@@ -9,7 +9,7 @@ import io.serviceregistry.node.testkit.LoggedRegistry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The only time the registry knows. */
+/** Tests registry time, the replicated clock that log entries advance. */
 class RegistryTimeTest {
     private final LoggedRegistry registry = LoggedRegistry.started();
     private final long start = registry.timeMillis();

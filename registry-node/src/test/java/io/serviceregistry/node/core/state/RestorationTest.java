@@ -72,7 +72,7 @@ class RestorationTest {
     @Test
     void holdersGoOnWithTheirLeasesAndNewOnesAreAboveTheBump() {
         LeaseRef lease = old.register("payments/a");
-        old.advance(10_000); // most of its TTL
+        old.advance(10_000); // most of the lease's TTL
         RegistryState restored = restored();
         Outcome.Renewed renewed = (Outcome.Renewed) apply(restored, null, Fixtures.renew(lease.id()));
         assertThat(renewed.unknown()).isEmpty();
@@ -92,7 +92,7 @@ class RestorationTest {
     @Test
     void aRequestOfTheOldClusterThatIsNotRememberedIsNeverRepeated() {
         RegistryState restored = restored();
-        // Made after the backup: it may have taken effect there.
+        // Issued after the backup, so it may have taken effect in the old cluster.
         RequestId later = new RequestId("client-1", 9, 9, old.timeMillis() + 3_600_000);
         assertThat(apply(restored, later, Fixtures.register("payments/a")))
                 .isEqualTo(new Outcome.Rejected(Rejection.REQUEST_TOO_OLD, 0));
@@ -104,7 +104,7 @@ class RestorationTest {
     void whoRegisteredAfterTheBackupTakesItsInstanceBack() {
         LeaseRef known = old.register("payments/a");
         StateImage backup = old.image();
-        LeaseRef lost = old.register("payments/a"); // restarted after the backup, which fenced the former
+        LeaseRef lost = old.register("payments/a"); // re-registered after the backup, fencing the first lease
         RegistryState restored = new RegistryState(Restoration.of(backup));
         Outcome.Renewed unknown = (Outcome.Renewed) apply(restored, null, Fixtures.renew(lost.id()));
         assertThat(unknown.unknown()).containsExactly(lost.id());
@@ -126,7 +126,7 @@ class RestorationTest {
                 .outcome();
     }
 
-    /** With the ages of its checks in place of their dates. */
+    /** Returns the spec with each health check's timestamp replaced by its age. */
     private static InstanceSpec withAges(InstanceSpec spec, StateImage image) {
         return spec.withChecks(spec.checks().stream()
                 .map(check -> check.isPlain() ? check : check.since(image.timeMillis() - check.sinceMillis()))

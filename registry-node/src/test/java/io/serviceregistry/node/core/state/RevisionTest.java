@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** The counter of changes, and where a command took effect. */
+/** Tests the revision counter, and the log position in a command's result. */
 class RevisionTest {
     private final LoggedRegistry registry = LoggedRegistry.started();
 

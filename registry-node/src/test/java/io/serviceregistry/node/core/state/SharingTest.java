@@ -10,7 +10,7 @@ import io.serviceregistry.node.testkit.LoggedRegistry;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Keys that many values hold are in memory once, whatever the texts that their commands brought. */
+/** Tests that the state shares one object per key, even if commands supply separate copies. */
 class SharingTest {
     private final LoggedRegistry registry = LoggedRegistry.started();
 

@@ -21,13 +21,13 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** A cut silences a place, a death one service: since feature level 3 the registry tells them apart. */
+/** Tests that, from feature level 3, self-preservation distinguishes a partitioned zone from the failure of one service. */
 class SilentPlacesTest {
     private static final long MAX_HOLD = ClusterSettings.DEFAULT.maxHoldMillis();
 
     private final LoggedRegistry registry = LoggedRegistry.started();
 
-    /** Whoever is heard all the while. */
+    /** The leases that keep being renewed as time advances. */
     private final List<LeaseRef> heard = new ArrayList<>();
 
     SilentPlacesTest() {
@@ -155,7 +155,7 @@ class SilentPlacesTest {
         @Test
         void leavesTheNextOneToBeJudgedForItself() {
             passAndExpire(TTL_MILLIS);
-            heard.subList(0, 6).clear(); // mail is gone, the others go on
+            heard.subList(0, 6).clear(); // the mail service stops; the others keep renewing
             passAndExpire(TTL_MILLIS);
             assertThat(registry.image().holds()).as("zone-b is not silent").hasSize(3);
             heard.clear();
@@ -329,7 +329,7 @@ class SilentPlacesTest {
         return leases;
     }
 
-    /** Time passes for whoever is heard; nobody looks after the others. */
+    /** Advances time, renewing only the leases in {@code heard}. */
     private void pass(long millis) {
         for (long left = millis; left > 0; left -= 1_000) {
             registry.advance(Math.min(left, 1_000));

@@ -36,9 +36,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-/** The digest by which nodes notice that they differ: it sees every replicated field. */
+/** Tests that the state digest, which nodes use to detect divergence, covers every replicated field. */
 class StateDigestTest {
-    /** What is derived from the rest, and the position at which digests are compared. */
+    /** The fields excluded from the digest: derived values, and the log position at which digests are compared. */
     private static final Set<String> NOT_DIGESTED =
             Set.of("StateImage.instances", "StateImage.digest", "Service.lapsed", "Scalars.term", "Scalars.logIndex");
 
@@ -92,7 +92,7 @@ class StateDigestTest {
         return new RegistryState(image).digest();
     }
 
-    /** A state with something in every table and every list. */
+    /** Returns a state in which every table and list is non-empty. */
     private static StateImage image() {
         InstanceKey key = key("payments/i-3");
         ServiceKey service = service("payments");

@@ -29,7 +29,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** When too many lapse at once, the registry doubts itself before it doubts them. */
+/** Tests per-service self-preservation, which retains expired instances if too many leases expire at once. */
 class StormTest {
     private static final long MAX_HOLD = ClusterSettings.DEFAULT.maxHoldMillis();
 
@@ -93,7 +93,8 @@ class StormTest {
             assertThat(registry.holds("payments")).as("four of eight").isFalse();
             registry.expire(leases.subList(7, 8));
             assertThat(registry.holds("payments")).isTrue();
-            assertThat(registry.healthy("payments")).hasSize(8); // all that are left, two of them recovered
+            // all remaining instances, including the two that recovered
+            assertThat(registry.healthy("payments")).hasSize(8);
         }
 
         @Test
@@ -112,7 +113,7 @@ class StormTest {
         void isNotMadeBiggerByThoseThatWereRemoved() {
             List<LeaseRef> leases = registry.registerMany("payments", 10, TTL_MILLIS, 0);
             lapse(leases.subList(0, 4), 4);
-            registry.expire(leases.subList(4, 5)); // five of what were ten
+            registry.expire(leases.subList(4, 5)); // five of originally ten instances
             assertThat(registry.holds("payments")).isFalse();
             assertThat(registry.image().instances()).isEqualTo(5);
         }
@@ -171,7 +172,7 @@ class StormTest {
             lapse(orders, 6);
             assertThat(registry.holds("orders")).isTrue();
             assertThat(registry.healthy("orders")).containsExactly("i-3", "i-4", "i-5");
-            registry.apply(override("orders/i-4", Status.DOWN)); // and an operator can still take one out
+            registry.apply(override("orders/i-4", Status.DOWN)); // an operator can still exclude a preserved instance
             assertThat(registry.healthy("orders")).containsExactly("i-3", "i-5");
         }
 
@@ -232,7 +233,7 @@ class StormTest {
                     .hasSize(5)
                     .extracting(Change::reason)
                     .containsOnly(ChangeReason.HELD);
-            registry.expireAll(); // the four alive lapse by now as well
+            registry.expireAll(); // the four live leases have expired by now too
             assertThat(registry.image().instances()).isEqualTo(4);
         }
 
@@ -252,7 +253,7 @@ class StormTest {
         @Test
         void isNotHeldAgainByTheSameLapses() {
             registry.apply(new ReleaseHold(service("payments")));
-            registry.expire(leases.subList(0, 6)); // one more lapses
+            registry.expire(leases.subList(0, 6)); // one more lease expires
             assertThat(registry.holds("payments")).isFalse();
             registry.restart();
             registry.expire(leases.subList(6, 8));
@@ -325,7 +326,7 @@ class StormTest {
         return registry.registerMany("payments", count, TTL_MILLIS, REMOVE_AFTER_MILLIS);
     }
 
-    /** Lets a TTL pass and the first {@code count} leases lapse. */
+    /** Advances time by one TTL, and expires the first {@code count} leases. */
     private void lapse(List<LeaseRef> leases, int count) {
         registry.advance(TTL_MILLIS);
         registry.expire(leases.subList(0, count));

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What an owner may change of its instance, and how. */
+/** Tests updates of a registered instance, including compare-and-set on its revision. */
 class UpdateTest {
     private static final String INSTANCE = "payments/i-3";
 
@@ -91,7 +91,7 @@ class UpdateTest {
 
     @Test
     void comparesWithTheInstancesOwnRevision() {
-        registry.register("orders/i-1"); // moves the registry's revision, not the instance's
+        registry.register("orders/i-1"); // advances the registry's revision, not the instance's
         assertThat(registry.apply(updateAt(registered, 7))).isEqualTo(new Outcome.Updated(registered + 2));
     }
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** An operator's word on a whole service, or on a whole zone. */
+/** Tests status overrides on a whole service or zone. */
 class WideOverrideTest {
     private static final OverrideScope PAYMENTS = OverrideScope.of(service("payments"));
     private static final OverrideScope ZONE_A = zone("zone-a");
@@ -150,7 +150,7 @@ class WideOverrideTest {
             assertThat(registry.lastChanges()).extracting(Change::key).containsExactly(key("payments/i-2"));
             long revision = registry.revision();
             registry.apply(
-                    override(ZONE_A, Status.UP)); // lower than nothing of orders', higher than what payments have
+                    override(ZONE_A, Status.UP)); // takes effect only for orders, which has no other override
             registry.apply(new ClearOverride(OverrideScope.of(key("payments/i-1"))));
             assertThat(holding("payments/i-1")).isEqualTo(PAYMENTS);
             assertThat(registry.revision()).isEqualTo(revision + 2);

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
 /**
- * When two views of a service surely show the same. The state changes an instance together with its override and its hold; whoever
- * keeps what it made of a view need not rely on it.
+ * Tests the identity comparison of service views. The state machine also modifies an instance when its status override or self-preservation
+ * state changes, but caches keyed on a view must not have to rely on that.
  */
 class ServiceViewTest {
     private static final ServiceKey SERVICE = Fixtures.service("payments");
@@ -38,7 +38,7 @@ class ServiceViewTest {
         registry.advance(1_000);
         registry.renew(lease);
         registry.register("orders/i-1");
-        registry.expire(registry.seen(lease)); // too early: nothing lapses
+        registry.expire(registry.seen(lease)); // too early: the lease does not expire
         assertThat(view(registry.image()).isMadeOfTheSameAs(before)).isTrue();
     }
 
