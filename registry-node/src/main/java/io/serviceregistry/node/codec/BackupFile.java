@@ -127,8 +127,8 @@ public final class BackupFile {
         StateImage image = ImageCodec.read(in, header.getClusterId());
         String digest = "%016x".formatted(image.digest());
         if (!digest.equals(header.getStateDigest())) {
-            throw new CorruptSnapshotException(
-                    "state_digest: " + header.getStateDigest() + " (expected: " + digest + ", that of the records)");
+            throw new CorruptSnapshotException("state_digest: " + header.getStateDigest() + " (expected: " + digest
+                    + ", the digest of the records)");
         }
         return image;
     }
@@ -136,14 +136,14 @@ public final class BackupFile {
     private static void requireUnderstood(int level) throws CorruptSnapshotException {
         if (level > FeatureLevel.NEWEST) {
             throw new CorruptSnapshotException("feature level: " + level + " (expected: <= " + FeatureLevel.NEWEST
-                    + "; a higher one needs a newer node)");
+                    + "; a higher level requires a newer node version)");
         }
     }
 
     private static void requireKnown(String what, int found, int known) throws CorruptSnapshotException {
         if (found != known) {
             throw new CorruptSnapshotException(what + ": " + Integer.toUnsignedString(found) + " (expected: " + known
-                    + "; a newer one needs a newer node)");
+                    + "; a newer format requires a newer node version)");
         }
     }
 
@@ -151,23 +151,23 @@ public final class BackupFile {
     private static long verify(FileChannel channel) throws IOException {
         long size = channel.size();
         if (size < PREFIX_BYTES + FOOTER_BYTES) {
-            throw new CorruptSnapshotException("it is too short for a backup: " + size + " bytes");
+            throw new CorruptSnapshotException("file is too short to be a backup: " + size + " bytes");
         }
         if (read(channel, 0, Long.BYTES).getLong() != MAGIC) {
-            throw new CorruptSnapshotException("it does not start like a backup");
+            throw new CorruptSnapshotException("not a backup file: invalid magic number in the header");
         }
         ByteBuffer footer = read(channel, size - FOOTER_BYTES, FOOTER_BYTES);
         long length = footer.getLong();
         byte[] expected = new byte[DIGEST_BYTES];
         footer.get(expected);
         if (footer.getLong() != MAGIC) {
-            throw new CorruptSnapshotException("it does not end like a backup: it is cut off or damaged");
+            throw new CorruptSnapshotException("invalid backup footer: the file is truncated or corrupt");
         }
         if (length != size - FOOTER_BYTES) {
             throw new CorruptSnapshotException("length: " + (size - FOOTER_BYTES) + " (expected: " + length + ')');
         }
         if (!Arrays.equals(expected, digest(channel, length + Long.BYTES))) {
-            throw new CorruptSnapshotException("its SHA-256 is not that of its content: it is damaged");
+            throw new CorruptSnapshotException("SHA-256 checksum mismatch: the file is corrupt");
         }
         return length;
     }
@@ -184,7 +184,7 @@ public final class BackupFile {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         while (bytes.hasRemaining()) {
             if (channel.read(bytes, position + bytes.position()) < 0) {
-                throw new CorruptSnapshotException("it ends at " + (position + bytes.position()) + " while it is read");
+                throw new CorruptSnapshotException("unexpected end of file at offset " + (position + bytes.position()));
             }
         }
         return bytes.flip();
@@ -194,7 +194,7 @@ public final class BackupFile {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is missing, which every Java platform has", e);
+            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
         }
     }
 

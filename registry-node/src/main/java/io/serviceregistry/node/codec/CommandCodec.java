@@ -82,8 +82,8 @@ public final class CommandCodec {
         if (!proto.getUnknownFields().isEmpty()
                 && proto.getCommandCase()
                         == io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase.COMMAND_NOT_SET) {
-            throw new UnknownCommandException("LoggedCommand: a command of the number "
-                    + proto.getUnknownFields().asMap().keySet() + " (expected: one that this version knows)");
+            throw new UnknownCommandException("LoggedCommand: unknown command number "
+                    + proto.getUnknownFields().asMap().keySet() + " (expected: a command that this version supports)");
         }
     }
 

@@ -47,7 +47,7 @@ public final class EntryCodec {
             throw Fields.corrupt(
                     proto,
                     "format: " + Integer.toUnsignedString(proto.getFormat()) + " (expected: " + FORMAT
-                            + "; a newer one needs a newer node)");
+                            + "; a newer format requires a newer node version)");
         }
         Fields.refuseUnknown(proto);
         List<LoggedCommand> commands = new ArrayList<>(proto.getCommandsCount());

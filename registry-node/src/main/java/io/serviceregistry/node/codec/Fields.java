@@ -50,7 +50,7 @@ final class Fields {
             if (Character.isLowSurrogate(c)
                     || i + 1 == value.length()
                     || !Character.isLowSurrogate(value.charAt(i + 1))) {
-                throw new IllegalArgumentException(field + ": half a surrogate pair at " + i + " (expected: Unicode)");
+                throw new IllegalArgumentException(field + ": unpaired surrogate at " + i + " (expected: Unicode)");
             }
             i++;
         }

@@ -156,7 +156,7 @@ final class ImageReader {
             throw Fields.corrupt(
                     proto,
                     "format: " + Integer.toUnsignedString(proto.getFormat()) + " (expected: " + ImageCodec.FORMAT
-                            + "; a newer one needs a newer node)");
+                            + "; a newer format requires a newer node version)");
         }
         if (!proto.getClusterId().equals(expectedClusterId)) {
             throw Fields.corrupt(proto, "cluster: " + proto.getClusterId() + " (expected: " + expectedClusterId + ')');

@@ -145,12 +145,12 @@ public final class SnapshotFile {
         requireMinimumSize(channel.size());
         ByteBuffer header = read(channel, 0, HEADER_BYTES);
         if (!startsWithMagic(header)) {
-            throw new CorruptSnapshotException("it does not start like a snapshot");
+            throw new CorruptSnapshotException("not a snapshot file: invalid magic number in the header");
         }
         int version = header.getInt();
         if (version != VERSION) {
             throw new CorruptSnapshotException("version: " + Integer.toUnsignedString(version) + " (expected: "
-                    + VERSION + "; a newer one needs a newer node)");
+                    + VERSION + "; a newer format requires a newer node version)");
         }
         verifyFooter(channel);
     }
@@ -162,13 +162,13 @@ public final class SnapshotFile {
         byte[] digest = new byte[DIGEST_BYTES];
         footer.get(digest);
         if (!startsWithMagic(footer)) {
-            throw new CorruptSnapshotException("it does not end like a snapshot: it is cut off or damaged");
+            throw new CorruptSnapshotException("invalid snapshot footer: the file is truncated or corrupt");
         }
         if (length != size - FOOTER_BYTES) {
             throw new CorruptSnapshotException("length: " + (size - FOOTER_BYTES) + " (expected: " + length + ')');
         }
         if (!Arrays.equals(digest, digest(channel, length + Long.BYTES))) {
-            throw new CorruptSnapshotException("its SHA-256 is not that of its content: it is damaged");
+            throw new CorruptSnapshotException("SHA-256 checksum mismatch: the file is corrupt");
         }
     }
 
@@ -190,7 +190,7 @@ public final class SnapshotFile {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         while (bytes.hasRemaining()) {
             if (channel.read(bytes, position + bytes.position()) < 0) {
-                throw new CorruptSnapshotException("it ends at " + (position + bytes.position()) + " while it is read");
+                throw new CorruptSnapshotException("unexpected end of file at offset " + (position + bytes.position()));
             }
         }
         return bytes.flip();
@@ -238,7 +238,7 @@ public final class SnapshotFile {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is missing, which every Java platform has", e);
+            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
         }
     }
 }

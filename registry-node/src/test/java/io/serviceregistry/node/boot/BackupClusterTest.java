@@ -191,7 +191,7 @@ class BackupClusterTest {
         next.stop("n1");
         assertRefused(next, file, ExitCode.DATA_DIRECTORY, "is not empty: it holds addresses.properties");
         Path damaged = Files.write(directory.resolve("damaged"), flipped(Files.readAllBytes(file)));
-        assertRefused(next, damaged, ExitCode.BACKUP_REFUSED, "its SHA-256 is not that of its content");
+        assertRefused(next, damaged, ExitCode.BACKUP_REFUSED, "SHA-256 checksum mismatch");
         assertRefused(next, directory.resolve("none"), ExitCode.BACKUP_REFUSED, "the backup cannot be read");
 
         Path data = next.config("n1").node().dataDir();

@@ -121,8 +121,8 @@ class EntryCodecTest {
                 .toByteArray();
         assertThatThrownBy(() -> read(entry))
                 .isInstanceOf(UnknownCommandException.class)
-                .hasMessage("command 0 of 1: LoggedCommand: a command of the number [4711]"
-                        + " (expected: one that this version knows)");
+                .hasMessage("command 0 of 1: LoggedCommand: unknown command number [4711]"
+                        + " (expected: a command that this version supports)");
     }
 
     @Nested
@@ -134,7 +134,7 @@ class EntryCodecTest {
                         LoggedCommand.internal(new ClearOverride(OverrideScope.of(InstanceKey.of("n", "s", text))));
                 assertThatThrownBy(() -> CommandCodec.toProto(command))
                         .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessageStartingWith("instanceId: half a surrogate pair at ");
+                        .hasMessageStartingWith("instanceId: unpaired surrogate at ");
             }
         }
 

@@ -99,10 +99,10 @@ class SnapshotFileTest {
     @Test
     void damageIsNamed() throws IOException {
         byte[] bytes = written(Images.small());
-        damaged(bytes, 0, "it does not start like a snapshot");
-        damaged(bytes, 11, "version: 0 (expected: 1; a newer one needs a newer node)");
-        damaged(bytes, 40, "its SHA-256 is not that of its content: it is damaged");
-        damaged(bytes, bytes.length - 1, "it does not end like a snapshot: it is cut off or damaged");
+        damaged(bytes, 0, "not a snapshot file: invalid magic number in the header");
+        damaged(bytes, 11, "version: 0 (expected: 1; a newer format requires a newer node version)");
+        damaged(bytes, 40, "SHA-256 checksum mismatch: the file is corrupt");
+        damaged(bytes, bytes.length - 1, "invalid snapshot footer: the file is truncated or corrupt");
         damaged(
                 bytes,
                 bytes.length - 41,
