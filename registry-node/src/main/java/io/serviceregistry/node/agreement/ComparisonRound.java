@@ -12,19 +12,21 @@ import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * One comparison on its way: asks each voter until it has answered or the round is over. Confined to the thread that
- * proposes; answers may arrive on any.
+ * One consistency check in progress: requests the state digest of each voter until it responds or the round ends. Confined to the proposer
+ * thread, but responses may arrive on any thread.
  *
- * <p>A round that all have answered is over at once, and so is one whose outcome no further answer can change. Else it waits:
- * briefly for nodes that are down, and longer where digests differ without a majority, because then everybody who has answered
- * stops serving, and one more answer may tell who need not.
+ * <p>The round ends as soon as all voters have responded, or a majority has outvoted a differing digest. Otherwise it waits briefly for
+ * unreachable nodes. It waits longer if digests differ without a majority, because then all responding nodes stop serving, and one more
+ * response may clear some of them.
  */
 final class ComparisonRound {
     static final long MISSING_NANOS = Duration.ofSeconds(1).toNanos();
     static final long CONTESTED_NANOS = Duration.ofSeconds(5).toNanos();
     static final Duration ASK_FOR = Duration.ofMillis(500);
 
-    /** A follower applies a moment after the leader, so the first answer is often: not yet. */
+    /**
+     * Delay before a digest is requested again. A follower applies entries after the leader, so the first request often comes too early.
+     */
     static final long ASK_AGAIN_NANOS = Duration.ofMillis(50).toNanos();
 
     private final long logIndex;
@@ -56,7 +58,7 @@ final class ComparisonRound {
         return logIndex;
     }
 
-    /** Asks whom it has not heard yet; true when there is nothing more to wait for. */
+    /** Requests the digests that are still missing, and returns true if the round is complete. */
     boolean isOver(long nowNanos) {
         voters.stream().filter(voter -> !digests.containsKey(voter)).forEach(voter -> ask(voter, nowNanos));
         Map<Long, Integer> counts = new HashMap<>();
@@ -76,7 +78,7 @@ final class ComparisonRound {
         return nowNanos - beganAtNanos >= (contested ? CONTESTED_NANOS : MISSING_NANOS);
     }
 
-    /** What was said so far, one report of each voter. */
+    /** Returns one report per voter, with a null digest if the voter has not provided one. */
     List<StateReport> reports() {
         List<StateReport> reports = new ArrayList<>();
         voters.forEach(voter -> reports.add(new StateReport(voter, digests.get(voter))));

@@ -6,26 +6,26 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The state digests of this node at every so many log indices, the latest of them. The thread of apply notes, any thread asks.
+ * This node's most recent state digests, recorded at a fixed interval of log indexes. Written by the apply thread; any thread may read.
  *
- * <p>They are of this life of this state: whoever restores another state clears them.
+ * <p>The digests describe the current in-memory state, so they must be cleared when a snapshot is restored.
  */
 public final class DigestNotes {
     /**
-     * A comparison may wait some seconds for a node, while the log goes on: at 20 entries from note to note, enough for a
-     * thousand entries a second.
+     * Number of digests retained. A consistency check may wait seconds for a node; at one digest per 20 entries, this covers 1,000 entries
+     * per second.
      */
     static final int MAX_NOTES = 512;
 
     private final long interval;
     private final SortedMap<Long, Long> digests = new TreeMap<>();
 
-    /** Notes the digest at every multiple of {@code interval}: the same on all nodes, or they have nothing to compare. */
+    /** Records a digest at every multiple of {@code interval}, which must be the same on all nodes for the digests to be comparable. */
     public DigestNotes(long interval) {
         this.interval = interval;
     }
 
-    /** Notes the digest of a state, if its index is one of those to note. */
+    /** Records the digest of a state if its log index is a multiple of the interval. */
     void note(StateImage image) {
         if (image.logIndex() % interval != 0) {
             return;
@@ -38,13 +38,13 @@ public final class DigestNotes {
         }
     }
 
-    /** The digest at a log index; empty when it is not there yet, not there any more, or none of those to note. */
+    /** Returns the digest at a log index, or empty if it was not recorded (yet) or has been evicted. */
     public synchronized OptionalLong at(long logIndex) {
         Long digest = digests.get(logIndex);
         return digest == null ? OptionalLong.empty() : OptionalLong.of(digest);
     }
 
-    /** The index noted last; 0 when there is none. */
+    /** Returns the log index of the latest recorded digest, or 0 if there is none. */
     synchronized long newestIndex() {
         return digests.isEmpty() ? 0 : digests.lastKey();
     }

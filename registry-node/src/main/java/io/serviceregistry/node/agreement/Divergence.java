@@ -3,20 +3,20 @@ package io.serviceregistry.node.agreement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this node's state differs.
+ * Describes how this node's state diverged from that of the other nodes.
  *
- * @param logIndex the index at which it was found to differ
- * @param digest what this node had, or had reported, there; null when that was in a former life and is not known any more
- * @param majorityDigest what the majority had there; null when no digest had a majority, or it is not known any more
+ * @param logIndex the log index at which the digests differed
+ * @param digest this node's recorded or reported digest at that index, or null if it is no longer known after a restart
+ * @param majorityDigest the majority's digest at that index, or null if there was no majority or the digest is no longer known
  */
 public record Divergence(
         long logIndex, @Nullable Long digest, @Nullable Long majorityDigest) {
-    /** The digest as people read it: 16 hexadecimal digits; empty when it is not known. */
+    /** Returns this node's digest as 16 hexadecimal digits, or an empty string if it is unknown. */
     public String digestText() {
         return text(digest);
     }
 
-    /** The majority's digest as people read it; empty when there is none, or it is not known. */
+    /** Returns the majority's digest as 16 hexadecimal digits, or an empty string if there is none or it is unknown. */
     public String majorityDigestText() {
         return text(majorityDigest);
     }

@@ -10,13 +10,15 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Proposes the founding id, on the leader of a cluster that has none: a new or restored cluster, or one that was just upgraded.
+ * Leader task that proposes the bootstrap id of a cluster that has none because it is new, restored or just upgraded.
  *
- * <p>The id is the wall time in microseconds. A later cluster therefore grants higher lease ids than an earlier one has reached, and a
- * client that cannot compare founding ids still finds its old lease unknown.
+ * <p>The id is the wall-clock time in microseconds. A later cluster therefore grants higher lease ids than an earlier one has reached, so
+ * even a client that cannot compare bootstrap ids finds that its old lease is unknown.
  */
 public final class Founder implements LeaderDuty {
-    /** The year 2112. A wrong clock must not push lease ids past 2^53, where JSON parsers round numbers. */
+    /**
+     * Upper bound of the id, reached in the year 2112. A wrong clock must not push lease ids past 2^53, where JSON parsers round numbers.
+     */
     private static final long MAX_FOUNDING_ID = 1L << 52;
 
     private static final int MICROS_PER_MILLI = 1_000;
@@ -35,7 +37,7 @@ public final class Founder implements LeaderDuty {
         if (!isDue(view)) {
             return List.of();
         }
-        // The last three digits are arbitrary, so that two clusters founded in the same millisecond differ.
+        // The last three digits are arbitrary, so that two clusters bootstrapped in the same millisecond differ.
         long micros = clock.wallMillis() * MICROS_PER_MILLI + Math.floorMod(clock.monotonicNanos(), MICROS_PER_MILLI);
         return List.of(new FoundCluster(Math.floorMod(micros, MAX_FOUNDING_ID)));
     }

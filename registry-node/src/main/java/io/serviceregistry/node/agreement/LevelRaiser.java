@@ -16,19 +16,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raises the feature level, on the leader: to the highest that every voter understands, once every one of them has said so in
- * one and the same round. A voter that does not answer may run anything, so without it nothing is raised.
+ * Leader task that raises the cluster's feature level to the highest that every voter supports. All voters must respond in the same round,
+ * because an unresponsive voter may run any version.
  *
- * <p>A cluster that has never granted a lease delays its writes until the voters have answered, so that its first leases already have
- * ids that no other cluster grants (see {@link Founder}).
+ * <p>A cluster that has never granted a lease delays writes until the voters have responded, so that even its first lease ids are unique
+ * across clusters (see {@link Founder}).
  */
 public final class LevelRaiser implements LeaderDuty {
-    /** Levels rise once in an upgrade: nobody waits for it. */
+    /** Delay between rounds of feature level queries. The level rises once per upgrade, so this is not urgent. */
     static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
     static final Duration ASK_FOR = Duration.ofSeconds(1);
 
-    /** All founders have just met, so they usually answer within milliseconds. One that has died since must not block writes. */
+    /**
+     * Maximum time that a new cluster delays writes. The bootstrap nodes usually respond within milliseconds, but one that has crashed must
+     * not block writes.
+     */
     static final long MAX_WRITE_DELAY_NANOS = Duration.ofSeconds(3).toNanos();
 
     private record Round(SortedSet<String> voters, CompletableFuture<Integer> lowest) {}
@@ -43,7 +46,9 @@ public final class LevelRaiser implements LeaderDuty {
     private boolean hasOlderVoter;
     private @Nullable Round round;
 
-    /** {@code supported} is the highest level that this node understands itself. */
+    /**
+     * @param supported the highest feature level that this node supports
+     */
     public LevelRaiser(int supported, ConsensusView consensus, SupportedLevels others, Clock clock) {
         this.supported = supported;
         this.consensus = consensus;
@@ -84,7 +89,7 @@ public final class LevelRaiser implements LeaderDuty {
         if (present >= supported) {
             return List.of();
         }
-        // While the membership changes nobody knows who is to be asked.
+        // Null during a membership change, when the set of voters to query is undefined.
         SortedSet<String> voters = consensus.committedVoters().orElse(null);
         Round asked = round;
         if (asked == null) {

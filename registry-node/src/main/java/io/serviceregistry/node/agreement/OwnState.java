@@ -10,15 +10,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges this node's state by the comparisons in the log.
+ * Decides from the consistency checks in the log whether this node's state has diverged.
  *
- * <p>A comparison found wrong stays wrong until a later one finds the node right. What this node noted itself at the index
- * compared counts for more than what it is said to have reported: the report may be of the life before a restart, and
- * the state has been built anew since. Without a note, as after a snapshot from beyond that index, the report counts, and after
- * a restart the standing in the snapshot does: a state is trusted on proof, not on hope.
+ * <p>A diverged node stays untrusted until a later check finds that it matches. The locally recorded digest takes precedence over the one
+ * that the log attributes to this node, which may predate a restart that rebuilt the state. Without a local digest, as after restoring a
+ * later snapshot, the reported digest is used. After a restart, the status stored in the snapshot applies, so a restart alone does not
+ * restore trust.
  *
- * <p>A wrong state can be judged from within, because a comparison comes whole from its entry of the log and takes nothing over
- * from the state but the indices of earlier ones.
+ * <p>A diverged node can evaluate itself, because a check's result comes entirely from its log entry and depends on the state only for the
+ * indexes of earlier checks.
  */
 public final class OwnState implements StateJudge {
     private final String nodeId;
@@ -29,10 +29,9 @@ public final class OwnState implements StateJudge {
     private volatile @Nullable Divergence divergence;
 
     /**
-     * Trusted, until a comparison says otherwise.
+     * Creates a verifier that trusts the state until a consistency check fails.
      *
-     * @param onChange told by the thread of apply when the state is found wrong, and, with empty, when it is right again; it
-     *     only hands over
+     * @param onChange called on the apply thread when the state diverges, and with empty when it matches again; must not block
      */
     public OwnState(String nodeId, DigestNotes notes, Consumer<Optional<Divergence>> onChange) {
         this.nodeId = nodeId;
@@ -102,7 +101,7 @@ public final class OwnState implements StateJudge {
         return agreedIndex;
     }
 
-    /** How this node's state differs; empty while it is trusted. */
+    /** Returns the details of this node's divergence, or empty while its state is trusted. */
     public Optional<Divergence> divergence() {
         return Optional.ofNullable(divergence);
     }

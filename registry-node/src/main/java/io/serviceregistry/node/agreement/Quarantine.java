@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of a node whose state counts as wrong, besides that it serves nobody: it says so, does not stand for election,
- * and hands leadership to a node whose state is right. Thread-safe.
+ * Quarantines this node while its state has diverged: logs an error, stops running in elections, and transfers leadership to a node with a
+ * matching state. Rejecting client requests is handled elsewhere. Thread-safe.
  *
- * <p>It still votes and replicates, because its log is right: the majority goes on with it as before. Where nobody knows whose
- * state is right, leadership stays where it is and elections go on: somebody must lead for the states to be compared again.
+ * <p>The node still votes and replicates, because its log is intact. If no digest has a majority, leadership and elections are unaffected,
+ * because the next consistency check needs a leader.
  */
 public final class Quarantine {
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
@@ -34,14 +34,14 @@ public final class Quarantine {
     private volatile @Nullable Divergence divergence;
     private volatile @Nullable Office office;
 
-    /** What this node has in the cluster, and may have to give up. */
+    /** The Raft interfaces through which this node gives up candidacy and leadership. */
     private record Office(ConsensusView consensus, Electorate electorate) {}
 
     /**
-     * Nothing is at stake yet.
+     * Creates a quarantine that is not yet attached to Raft.
      *
-     * @param readers told at once, on the thread of apply: what they were told before must not be all that they hear
-     * @param executor does the rest, because a divergence is found on the thread of apply
+     * @param readers notified immediately on the apply thread, so that watchers learn that the data they received may be wrong
+     * @param executor runs all other actions, to keep them off the apply thread
      */
     public Quarantine(Views views, Consumer<Optional<Divergence>> readers, Executor executor) {
         this.views = views;
@@ -49,12 +49,12 @@ public final class Quarantine {
         this.executor = executor;
     }
 
-    /** The candidacy and leadership that are at stake; set before anything is applied. */
+    /** Attaches the quarantine to Raft. Must be called before any entry is applied. */
     public void guard(ConsensusView consensus, Electorate electorate) {
         office = new Office(consensus, electorate);
     }
 
-    /** This node's state was found wrong, or is right again. */
+    /** Called when this node's state diverges, and with empty when it matches the majority again. */
     public void changed(Optional<Divergence> found) {
         divergence = found.orElse(null);
         readers.accept(found);
@@ -74,7 +74,10 @@ public final class Quarantine {
         });
     }
 
-    /** Does what is to be done; called when something changed, and every second. */
+    /**
+     * Updates this node's eligibility for election, and transfers leadership if needed. Called on every change of divergence and once a
+     * second.
+     */
     public void act() {
         Office held = office;
         if (held == null) {

@@ -14,13 +14,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the nodes' states, on the leader: asks every voter for its digest at the index noted last, and logs what they say.
+ * Leader task that runs consistency checks: requests every voter's state digest at the latest recorded index, and writes the responses to
+ * the log.
  *
- * <p>The leader judges nobody, itself least of all: whose state is right is decided in apply, and a leader whose own state is
- * wrong logs the comparison that says so. That is why it goes on when this node is not trusted.
+ * <p>The leader does not evaluate the digests: each node does so when it applies the entry. The task therefore also runs on a diverged
+ * leader, which proposes the check that exposes its own divergence.
  */
 public final class StateComparer implements LeaderDuty {
-    /** Under load, notes come faster than anybody needs comparisons. */
+    /** Minimum time between consistency checks. Under load, digests are recorded more often than checks are needed. */
     static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
 
     private final DigestNotes notes;
@@ -83,7 +84,7 @@ public final class StateComparer implements LeaderDuty {
         if (logIndex <= after || nowNanos - endedAtNanos < PAUSE_NANOS) {
             return null;
         }
-        // While the membership changes nobody knows what a majority is.
+        // Null during a membership change, when a majority is undefined.
         SortedSet<String> voters = consensus.committedVoters().orElse(null);
         return voters == null
                 ? null

@@ -1,6 +1,6 @@
 /**
- * What the nodes know to have in common: the feature level that all understand, and whether this node has the same state as the others: digests noted while applying, compared by the leader through the log,
- * and what the comparison says of this node. Knows nothing of what the state means.
+ * Consistency checks and cluster-wide values. Each node records state digests, the leader compares them through the log, and a diverged
+ * node quarantines itself. The leader also raises the feature level and sets the bootstrap id. The contents of the state are opaque here.
  */
 @NullMarked
 package io.serviceregistry.node.agreement;

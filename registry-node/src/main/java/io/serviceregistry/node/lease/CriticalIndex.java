@@ -12,11 +12,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The instances that a check may remove, on the leader only: when to look at the threatened ones, and how many of a place they are.
- * Derived from the catalog, so losing it costs a rebuild. Confined to one thread.
+ * The leader's index of instances that a critical health check can remove. It orders them by their next evaluation time, and counts the
+ * critical ones per zone. Derived from the catalog, so it can be rebuilt. Confined to one thread.
  */
 final class CriticalIndex {
-    /** The place that every instance is in; as a zone it means none. */
+    /** Key of the registry-wide counts. It equals the zone of an instance that has no zone. */
     private static final String REGISTRY = "";
 
     private record Look(InstanceKey key, String zone, long atMillis, long sparedUntilMillis) {
@@ -32,13 +32,18 @@ final class CriticalIndex {
             new TreeSet<>(Comparator.comparingLong(Look::atMillis).thenComparing(Look::key));
     private final Map<String, Share> places = new TreeMap<>();
 
-    /** Plans the one next look at an instance; {@link Instance#NO_REMOVAL} counts it as one that no check threatens. */
+    /**
+     * Schedules the next evaluation of an instance, replacing any earlier one. {@link Instance#NO_REMOVAL} means that no check is about to
+     * remove it.
+     */
     void put(Instance instance, long atMillis) {
         Look former = byKey.get(instance.key());
         put(instance, atMillis, former == null || atMillis == Instance.NO_REMOVAL ? 0 : former.sparedUntilMillis());
     }
 
-    /** Plans no look at an instance before a time, whatever else changes while it is threatened. */
+    /**
+     * Defers the evaluation of an instance until the given time. The deferral survives other changes while the instance remains critical.
+     */
     void spare(Instance instance, long untilMillis) {
         put(instance, untilMillis, untilMillis);
     }
@@ -60,7 +65,7 @@ final class CriticalIndex {
         }
     }
 
-    /** Those whose time has come, at most so many. They stay due until they are put again. */
+    /** Returns up to {@code limit} instances whose evaluation is due. They remain due until they are rescheduled. */
     List<InstanceKey> due(long nowMillis, int limit) {
         return byTime.stream()
                 .takeWhile(look -> look.atMillis() <= nowMillis)
@@ -69,7 +74,7 @@ final class CriticalIndex {
                 .toList();
     }
 
-    /** True when so many are threatened in a zone, or in the registry, that lapses of that share would be a storm. */
+    /** Returns true if the critical instances in the zone, or in the whole registry, exceed the threshold for a mass expiry. */
     boolean isStorm(String zone, ClusterSettings settings) {
         return placesOf(zone).stream()
                 .flatMap(place -> Stream.ofNullable(places.get(place)))

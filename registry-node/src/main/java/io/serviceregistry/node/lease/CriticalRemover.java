@@ -21,28 +21,32 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes the removal of instances whose checks stay critical, on the leader.
+ * Leader task that proposes the removal of instances whose health checks stay critical.
  *
- * <p>It reads the catalog once a term, and after that only instances that changed or are due. When most of a place is critical, the
- * network is the likelier cause, and an instance without heartbeats would never learn that it must register again. So those wait for
- * the longest hold more; they are DOWN meanwhile. Waiting is always safe, so this caution needs no place in the log.
+ * <p>It scans the catalog once per term, and then only instances that changed or are due. If a large share of a zone or of the registry is
+ * critical, a network failure is the likelier cause, and an instance without heartbeats would never notice that it must register again.
+ * Such instances stay DOWN, and their removal is deferred by the maximum self-preservation time. Deferring is always safe, so it is not
+ * recorded in the log.
  *
- * <p>Its methods are called by the thread that proposes, {@link #changed} by that of apply.
+ * <p>{@link #changed} is called by the apply thread, and all other methods by the proposer thread.
  */
 public final class CriticalRemover implements LeaderDuty {
-    /** Of changed and of due instances in one tick: one command's worth, so that renewals do not wait for all the dead. */
+    /**
+     * Maximum number of changed instances, and of due instances, handled per tick. Fits one command, so that a mass removal does not delay
+     * renewals.
+     */
     private static final int MAX_LOOKS = RemoveCritical.MAX_LEASES;
 
-    /** Each instance once, however often it changes. */
+    /** Instances that changed since they were last indexed. A set, so that frequent changes of one instance take one entry. */
     private final NavigableSet<InstanceKey> changed = new ConcurrentSkipListSet<>();
 
-    /** Null while this node does not lead. */
+    /** Supplies the latest view, or null while this node is not the leader. */
     private volatile @Nullable Supplier<CatalogView> current;
 
     private CriticalIndex index = new CriticalIndex();
     private long term;
 
-    /** Notes the instances of its concern that a command changed. */
+    /** Records the changed instances that a health check can remove, for reindexing on the next tick. */
     public void changed(ChangeSet changes) {
         if (current == null) {
             return;
@@ -59,7 +63,8 @@ public final class CriticalRemover implements LeaderDuty {
     public void beginTerm(long newTerm, Supplier<CatalogView> views) {
         endTerm();
         term = newTerm;
-        // Apply publishes a view before it reports the changes: what the next view lacks will be reported.
+        // A view is published before its changes are reported, so any change missing from the next view will be
+        // reported.
         current = views;
         CatalogView view = views.get();
         for (Service service : view.image().services().values()) {
@@ -89,14 +94,14 @@ public final class CriticalRemover implements LeaderDuty {
         return leaseIds.isEmpty() ? List.of() : List.of(new RemoveCritical(term, leaseIds));
     }
 
-    /** True when the index knows all changes: a storm is not judged by a part of them. */
+    /** Reindexes changed instances, and returns true if none remain. A mass failure must not be evaluated on a partial index. */
     private boolean catchUp(Supplier<CatalogView> views) {
         for (int i = 0; i < MAX_LOOKS; i++) {
             InstanceKey key = changed.pollFirst();
             if (key == null) {
                 return true;
             }
-            // A view taken after the key, which has the change.
+            // Get the view after polling the key, so that the view includes the change.
             refresh(key, views.get());
         }
         return false;
@@ -118,7 +123,8 @@ public final class CriticalRemover implements LeaderDuty {
         boolean spared = overdueMillis < settings.maxHoldMillis()
                 && index.isStorm(instance.spec().zone(), settings);
         if (spared) {
-            // Whole, also when the storm ends before: the last to recover are no more dead than the first.
+            // Defer for the full time even if the mass failure ends sooner, because some instances recover later than
+            // others.
             index.spare(instance, timeMillis - overdueMillis + settings.maxHoldMillis());
         } else if (view.holds(instance.key().service())) {
             index.put(instance, timeMillis + LeaseExpirer.LOOK_AT_HELD_MILLIS);

@@ -7,7 +7,10 @@ import io.serviceregistry.node.replication.LeaderDuty;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Proposes the end of overrides, holds and grants whose time has come, on the leader. Looks once a second: they end in minutes. */
+/**
+ * Leader task that expires status overrides, self-preservation periods and permission grants. Checks once a second, which is enough because
+ * they last minutes.
+ */
 public final class DueEnder implements LeaderDuty {
     static final long LOOK_EVERY_MILLIS = 1_000;
 

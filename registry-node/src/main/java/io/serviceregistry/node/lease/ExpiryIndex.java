@@ -6,30 +6,29 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * Leases by the time to look at them next, on the leader only.
+ * The leader's index of leases, ordered by the time at which each must next be checked for expiry.
  *
- * <p>Derived state: built from the replicated lease table when leadership is gained, told of new leases since, dropped when
- * leadership is lost. Losing it costs a rebuild, never a lease. Renewals do not touch it: a lease is looked at when its
- * deadline at the last look has come, and is put back when it was renewed since, so each lease costs one look per TTL. It
- * only proposes; whether a lease is due is decided again in apply.
+ * <p>The index is built from the replicated lease table when leadership is gained, extended with new leases, and dropped when leadership is
+ * lost, so losing it never loses a lease. Renewals do not update it: a lease is checked at its last known deadline and rescheduled if it
+ * was renewed, which costs one check per TTL. The state machine verifies every proposed expiry again.
  *
- * <p>Times are rounded up to slots, so that leases of nearly equal time share one. Confined to one thread.
+ * <p>Times are rounded up to slots, which leases with similar deadlines share. Confined to one thread.
  */
 final class ExpiryIndex {
-    /** Finer than the tick of 50 ms by which it is read would gain nothing. */
+    /** Width of a time slot. The index is read once per 50 ms tick, so a finer resolution would gain nothing. */
     static final long SLOT_MILLIS = 64;
 
     private final SortedMap<Long, LeaseIds> slots = new TreeMap<>();
     private int size;
 
-    /** Looks at a lease at a registry time, or up to one slot later. */
+    /** Schedules an expiry check of a lease at the given registry time, or up to one slot later. */
     void add(long leaseId, long atMillis) {
         long slot = (atMillis + SLOT_MILLIS - 1) / SLOT_MILLIS;
         slots.computeIfAbsent(slot, at -> new LeaseIds()).add(leaseId);
         size++;
     }
 
-    /** Takes out the leases whose time has come, at most so many. */
+    /** Removes up to {@code limit} leases whose check is due, and passes them to {@code due}. */
     void poll(long nowMillis, int limit, LongConsumer due) {
         int left = limit;
         while (left > 0 && isDue(nowMillis)) {
@@ -46,7 +45,7 @@ final class ExpiryIndex {
         }
     }
 
-    /** True when a lease is there whose time has come. */
+    /** Returns true if the check of any lease is due. */
     boolean isDue(long nowMillis) {
         return !slots.isEmpty() && slots.firstKey() * SLOT_MILLIS <= nowMillis;
     }
@@ -56,12 +55,12 @@ final class ExpiryIndex {
         size = 0;
     }
 
-    /** How many looks are planned. */
+    /** Returns the number of scheduled lease checks. */
     int size() {
         return size;
     }
 
-    /** A growing list of numbers, without a box for each. */
+    /** A growable list of lease ids that avoids boxing. */
     private static final class LeaseIds {
         private long[] ids = new long[8];
         private int size;

@@ -18,28 +18,31 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 /**
- * Proposes the expiry of silent leases, on the leader: first their lapse, then their removal.
+ * Leader task that proposes the expiry of leases that were not renewed, and later the removal of their expired instances.
  *
- * <p>Its index is derived (see {@link ExpiryIndex}); new leases reach it as the change sets that apply reports. Its methods
- * are called by the thread that proposes, {@link #changed} by that of apply.
+ * <p>It finds new leases for its {@link ExpiryIndex} in the applied change sets. {@link #changed} is called by the apply thread, and all
+ * other methods by the proposer thread.
  */
 public final class LeaseExpirer implements LeaderDuty {
     /**
-     * One command's worth. However many leases die at once, each entry takes so many: a renewal, which comes first in the next
-     * entry, waits for the few entries that are in flight and not for all the dead.
+     * Maximum number of leases checked per log entry. Fits one command, so during a mass expiry a renewal waits only for the few entries in
+     * flight, not for the whole backlog.
      */
     static final int MAX_LOOKS = ExpireLeases.MAX_LEASES;
 
-    /** How much later than the early end of a hold a removal may come. */
+    /**
+     * Interval between checks of an instance under self-preservation, and so the longest delay of its removal if self-preservation ends
+     * early.
+     */
     static final long LOOK_AT_HELD_MILLIS = 10_000;
 
-    /** By then the end of a hold that has lasted as long as it may was noticed, proposed and, mostly, applied. */
+    /** Time after self-preservation reaches its limit by which its end has been detected, proposed and usually applied. */
     static final long HOLD_ENDED_MILLIS = DueEnder.LOOK_EVERY_MILLIS + 500;
 
-    /** When what was proposed has not happened yet, look again. */
+    /** Delay before a lease is checked again, in case its proposed expiry was not applied. */
     static final long LOOK_AGAIN_MILLIS = 1_000;
 
-    /** A new lease, and the revision from which on it can be found. */
+    /** A newly granted lease, and the first revision that contains it. */
     private record Granted(long leaseId, long revision) {}
 
     private final ExpiryIndex index = new ExpiryIndex();
@@ -48,7 +51,7 @@ public final class LeaseExpirer implements LeaderDuty {
     private boolean more;
     private long term;
 
-    /** Notes the leases that a command granted. */
+    /** Queues the leases that a command granted, for indexing on the next tick. */
     public void changed(ChangeSet changes) {
         if (!leads) {
             return;
@@ -69,8 +72,8 @@ public final class LeaseExpirer implements LeaderDuty {
         leads = true;
         term = newTerm;
         index.clear();
-        // Apply publishes a view before it reports the changes: a lease that is not in a view taken after «leads» was
-        // set will still be reported. One that is in both is looked at twice: harmless.
+        // A view is published before its changes are reported, so a lease missing from a view taken after the leader
+        // flag was set will still be reported. A lease found both ways is checked twice, which is harmless.
         CatalogView view = current.get();
         for (Lease lease : view.image().leases().values()) {
             if (lease.ttlMillis() != InstanceSpec.NO_TTL) {
@@ -102,7 +105,7 @@ public final class LeaseExpirer implements LeaderDuty {
     }
 
     private void addGranted(CatalogView view) {
-        // What was granted after this view was published is not in it, and waits for the next one.
+        // A lease granted after this view was published is not in the view, and stays queued for the next one.
         for (Granted first = granted.peek();
                 first != null && first.revision() <= view.image().revision();
                 first = granted.peek()) {
@@ -113,7 +116,7 @@ public final class LeaseExpirer implements LeaderDuty {
         }
     }
 
-    /** How many looks are planned: about one for each lease. */
+    /** Returns the number of scheduled expiry checks, which is about one per lease. */
     int planned() {
         return index.size();
     }
@@ -121,7 +124,7 @@ public final class LeaseExpirer implements LeaderDuty {
     private void look(long leaseId, CatalogView view, long timeMillis, List<LeaseRef> due) {
         Lease lease = view.findLease(leaseId).orElse(null);
         if (lease == null) {
-            return; // ended since: nothing to look after
+            return; // the lease has been removed since it was scheduled
         }
         long nextMillis = nextLookMillis(lease, view);
         if (nextMillis <= timeMillis) {
@@ -131,7 +134,7 @@ public final class LeaseExpirer implements LeaderDuty {
         index.add(leaseId, nextMillis);
     }
 
-    /** When something becomes due for a lease: its lapse, or the removal of its lapsed instance. */
+    /** Returns the registry time of the next check of a lease: its expiry, or the removal of its already expired instance. */
     private static long nextLookMillis(Lease lease, CatalogView view) {
         Instance instance = view.find(lease.key())
                 .map(found -> found.instance())
@@ -140,7 +143,7 @@ public final class LeaseExpirer implements LeaderDuty {
         if (instance == null) {
             return lease.lapsesAtMillis(view.image().scalars().graceUntilMillis());
         }
-        // Once a TTL at least: should it be renewed meanwhile, its next lapse is then noticed in time.
+        // Check at least once per TTL, so that the next expiry is detected in time if the lease is renewed meanwhile.
         long nextTtlMillis = view.image().timeMillis() + lease.ttlMillis();
         if (instance.spec().removeAfterMillis() == InstanceSpec.NEVER_REMOVE) {
             return nextTtlMillis;
@@ -154,7 +157,7 @@ public final class LeaseExpirer implements LeaderDuty {
                 nextTtlMillis, instance.lapsedAtMillis() + instance.spec().removeAfterMillis());
     }
 
-    /** When a hold is over, or earlier, as nothing tells of an end before its time. */
+    /** Returns the time of the next check during self-preservation: its scheduled end, or sooner, because an early end is not reported. */
     private static long nextLookAtHeldMillis(Hold hold, long timeMillis) {
         long overMillis = hold.untilMillis() + HOLD_ENDED_MILLIS;
         return Math.min(timeMillis + LOOK_AT_HELD_MILLIS, Math.max(timeMillis + LOOK_AGAIN_MILLIS, overMillis));

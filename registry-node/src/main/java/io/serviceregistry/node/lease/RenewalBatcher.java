@@ -18,14 +18,13 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 
 /**
- * Gathers the renewals that reach this node: one command per tick holds all of them, whatever connection they came by.
- * Thread-safe.
+ * Batches the lease renewals from all connections of this node into one command per tick. Thread-safe.
  *
- * <p>Repeating a renewal is harmless, so none is remembered. One that could not be written within a second is dropped: its
- * holder has long tried another node.
+ * <p>Renewals are idempotent, so they are not deduplicated. A renewal that is not written within a second is dropped, because by then the
+ * client has tried another node.
  */
 public final class RenewalBatcher {
-    /** Ten full commands a tick; more waiting leases than that are refused. */
+    /** Maximum number of queued lease renewals, equal to ten full commands per tick. Further renewals are rejected. */
     static final int MAX_WAITING_LEASES = 1_000_000;
 
     private static final Duration BUDGET = Duration.ofSeconds(1);
@@ -45,26 +44,29 @@ public final class RenewalBatcher {
         this.writes = writes;
     }
 
-    /** Sets the listener for the first renewal after each tick, which needs another {@link #tick}. It must not block. */
+    /**
+     * Sets a listener that runs when the first renewal is queued after a tick, so that it can schedule the next {@link #tick}. It must not
+     * block.
+     */
     public void onFirstWaiting(Runnable listener) {
         onFirstWaiting = listener;
     }
 
     /**
-     * Renews leases with the next tick.
+     * Queues leases for renewal on the next tick.
      *
-     * @param leaseIds ascending and different, at most {@link RenewLeases#MAX_LEASES}; the caller leaves the array alone
-     *     from now on
-     * @return completes with {@link Renewed}, whose lists name only these leases, or exceptionally like {@link Writes}
+     * @param leaseIds distinct ids in ascending order, at most {@link RenewLeases#MAX_LEASES}; the caller must not modify the array
+     *     afterwards
+     * @return a future for a {@link Renewed} outcome that lists only these leases; it fails as described in {@link Writes}
      */
     public CompletableFuture<Result> renew(long[] leaseIds) {
         return renew(leaseIds, RenewLeases.ANY_RIGHTS);
     }
 
-    /** The same, unless rights have changed: see {@link RenewLeases#rightsBefore}. */
+    /** Queues leases for a renewal that is rejected if permissions have changed meanwhile. See {@link RenewLeases#rightsBefore}. */
     public CompletableFuture<Result> renew(long[] leaseIds, long rightsBefore) {
         if (leaseIds.length > RenewLeases.MAX_LEASES) {
-            // Here, to its caller: in the tick it would fail everybody's renewals.
+            // Fail only this caller now; during the tick, the exception would fail the renewals of all callers.
             throw new IllegalArgumentException(
                     "leaseIds.length: " + leaseIds.length + " (expected: <= " + RenewLeases.MAX_LEASES + ')');
         }
@@ -86,7 +88,7 @@ public final class RenewalBatcher {
         return done;
     }
 
-    /** Writes what has gathered; called once a tick by one thread. */
+    /** Submits the queued renewals to the log. Called once per tick, by one thread. */
     public void tick() {
         List<Waiter> gathered;
         synchronized (lock) {
@@ -115,17 +117,17 @@ public final class RenewalBatcher {
         }
     }
 
-    /** How many renewals were taken in and given to the log; whether they reached it is not known here. */
+    /** Returns the number of renewals submitted to the log, whether or not they were committed. */
     public long renewals() {
         return renewals.sum();
     }
 
-    /** In how many commands. */
+    /** Returns the number of batched renewal commands submitted to the log. */
     public long batches() {
         return batches.sum();
     }
 
-    /** How many renewals were refused because too many waited. */
+    /** Returns the number of renewals rejected because too many were queued. */
     public long refused() {
         synchronized (lock) {
             return refused;

@@ -1,6 +1,4 @@
-/**
- * Renewals gathered by tick on every node; on the leader, the duties that find who is silent or stays critical, and only propose.
- */
+/** Batching of lease renewals on every node, and the leader tasks that propose to expire leases and remove critical instances. */
 @NullMarked
 package io.serviceregistry.node.lease;
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How many instances changed, and why, since this process began to apply. Thread-safe. */
+/** Counts the instance changes applied since this process started, by reason. Thread-safe. */
 public final class ChangeCounts {
     private final Map<ChangeReason, LongAdder> byReason = new EnumMap<>(ChangeReason.class);
 
@@ -24,7 +24,7 @@ public final class ChangeCounts {
         }
     }
 
-    /** How many for this reason. */
+    /** Returns the number of instance changes with the given reason. */
     public long of(ChangeReason reason) {
         return counted(reason).sum();
     }

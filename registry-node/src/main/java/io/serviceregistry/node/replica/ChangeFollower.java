@@ -3,11 +3,13 @@ package io.serviceregistry.node.replica;
 import io.serviceregistry.node.core.change.ChangeSet;
 import java.util.List;
 
-/** Keeps something that is derived from the catalog. Told on the thread of apply, once the view is published: it only hands over. */
+/**
+ * Listener for components that derive data from the catalog. Called on the apply thread after the view is published, so it must not block.
+ */
 public interface ChangeFollower {
-    /** Commands changed the catalog, in this order. */
+    /** Called with the catalog changes of applied commands, in log order. */
     void changed(List<ChangeSet> changes);
 
-    /** The state was read from a snapshot: anything may have changed. */
+    /** Called after the state was restored from a snapshot, so any part of the catalog may have changed. */
     void restored();
 }

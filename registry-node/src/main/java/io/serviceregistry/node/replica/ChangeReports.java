@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands what apply reports to those who need it, and logs what an operator will ask for later: who lapsed, who was removed,
- * at which revision. Logging happens off the thread of apply, a line per service.
+ * Dispatches applied changes to the leader tasks, watches, counters and listeners. Also logs which instances expired or were removed at
+ * which revision, in one line per service and off the apply thread.
  */
 final class ChangeReports implements ApplyListener {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeReports.class);
@@ -45,10 +45,10 @@ final class ChangeReports implements ApplyListener {
     }
 
     /**
-     * Who else is to be told.
+     * Sets the callbacks into the write path and the read barrier.
      *
-     * @param wake what waits for a leader need not wait any longer; must not block
-     * @param caughtUp whether what is applied now has happened since this node started: what happened before was logged then
+     * @param wake run when the leader changes, to wake writes that wait for a leader; must not block
+     * @param caughtUp whether the log replay after a start is over; replayed changes are not logged again
      */
     void tell(Runnable wake, BooleanSupplier caughtUp) {
         onLeadership = wake;

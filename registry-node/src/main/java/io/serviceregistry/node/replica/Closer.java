@@ -8,9 +8,11 @@ import io.serviceregistry.node.replication.LeaderDuty;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Closes the registry while this node leads, if its configuration says so. No leader opens it: only an operator does. */
+/**
+ * Leader task that turns on the enforcement of access control if this node's configuration requires it. Only an operator can turn it off.
+ */
 final class Closer implements LeaderDuty {
-    /** The time for a proposal to be applied; one too many does nothing. */
+    /** Time allowed for the command to be applied before it is proposed again. A duplicate has no effect. */
     private static final long AGAIN_AFTER_MILLIS = 1_000;
 
     private final boolean closes;

@@ -16,10 +16,10 @@ import io.serviceregistry.node.time.Clock;
 import java.util.List;
 
 /**
- * One replicated registry, as one node has it: what the log has made here, the way into the log, and what the leader does by itself.
+ * One node's replica of the registry: the applied state, the write path, the read barrier and the leader tasks.
  *
- * <p>Made of ports, a clock and threads, so that a node, the simulation and tests have the same one. Nothing in it is one for each
- * process: a process may have several.
+ * <p>It depends only on interfaces, a clock and executors, so nodes, the simulation and tests run the same code. It has no static state, so
+ * a process may run several replicas.
  */
 public final class Replica {
     private final ReplicaState state;
@@ -29,10 +29,9 @@ public final class Replica {
     private final CoalescedReadBarrier barrier;
 
     /**
-     * Puts the way into the log before a state.
+     * Creates the write path and the read barrier for {@code state}.
      *
-     * @param log what the state's applier is fed from
-     * @param peers the way to the other nodes
+     * @param log the log whose entries are applied to {@code state}
      */
     public <P extends Peers & SupportedLevels> Replica(
             ReplicaSettings settings,
@@ -77,27 +76,27 @@ public final class Replica {
         state.reports().tell(writes::wake, () -> barrier.ageMillis().isPresent());
     }
 
-    /** What the log has made here. */
+    /** Returns the state that results from the log entries applied on this node. */
     public ReplicaState state() {
         return state;
     }
 
-    /** The way into the log. A thread of its owner takes its turns. */
+    /** Returns the write path. The owner of this replica must drive it from one thread. */
     public WritePath writes() {
         return writes;
     }
 
-    /** The way of renewals into the log. A thread of its owner ticks. */
+    /** Returns the batcher of lease renewals. The owner of this replica must tick it from one thread. */
     public RenewalBatcher renewals() {
         return renewals;
     }
 
-    /** What linearizable reads wait for. */
+    /** Returns the barrier for linearizable reads. */
     public CoalescedReadBarrier barrier() {
         return barrier;
     }
 
-    /** Says on the leader how far the log is committed. */
+    /** Returns the handler that serves read index requests while this node is the leader. */
     public ReadIndexLeader readIndexes() {
         return readIndexes;
     }

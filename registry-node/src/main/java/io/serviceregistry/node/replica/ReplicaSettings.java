@@ -5,13 +5,12 @@ import io.serviceregistry.node.watch.WatchLimits;
 import java.time.Duration;
 
 /**
- * What may differ from one replica to the next.
+ * The configuration of one replica.
  *
- * @param nodeId whose it is
- * @param supportedLevel the highest feature level that it understands
- * @param comparedEvery after so many entries its state is compared with that of the others
- * @param readAttempt how long another node may take to confirm a read before it is asked again
- * @param closes true when it closes the registry as its leader
+ * @param supportedLevel the highest feature level that the replica supports
+ * @param comparedEvery the number of log entries between the state digests recorded for consistency checks
+ * @param readAttempt how long another node may take to confirm a read before the request is retried
+ * @param closes true if the replica turns on the enforcement of access control when it is the leader
  */
 public record ReplicaSettings(
         String nodeId,

@@ -14,7 +14,7 @@ import io.serviceregistry.node.watch.WatchHub;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What the log has made on this node so far, and who hears of it. Give its {@link #applier} to whatever keeps the log. */
+/** The applied state of one node, and the components that are notified of its changes. The Raft layer feeds its {@link #applier}. */
 public final class ReplicaState {
     private final Views views;
     private final DigestNotes notes;
@@ -27,10 +27,9 @@ public final class ReplicaState {
     private final LogApplier applier;
 
     /**
-     * The empty state, before the first entry.
+     * Creates the empty state that precedes the first log entry.
      *
-     * @param onDivergence told by the thread of apply when the state is found wrong, and, with empty, when it is right again; it
-     *     only hands over
+     * @param onDivergence called on the apply thread when the state diverges, and with empty when it matches again; must not block
      */
     public ReplicaState(ReplicaSettings settings, ReplicaThreads threads, Consumer<Optional<Divergence>> onDivergence) {
         this.views = new Views(new CatalogView(new RegistryState(StateImage.empty()).image()), threads.completions());
@@ -41,37 +40,37 @@ public final class ReplicaState {
         this.applier = new LogApplier(views, reports, judged, settings.supportedLevel());
     }
 
-    /** Through this the log takes effect. */
+    /** Returns the applier that committed log entries must be passed to. */
     public LogApplier applier() {
         return applier;
     }
 
-    /** Tells one more of all changes; to be called before the log is read. */
+    /** Adds a listener for all catalog changes. Must be called before the log is replayed. */
     public void tell(ChangeFollower follower) {
         reports.add(follower);
     }
 
-    /** What is published. */
+    /** Returns the publisher of the catalog views. */
     public Views views() {
         return views;
     }
 
-    /** Whether this state is that of the others. */
+    /** Returns the verifier that tracks whether this state matches that of the other nodes. */
     public OwnState judged() {
         return judged;
     }
 
-    /** The digests that others ask for. */
+    /** Returns the recent state digests, which the leader requests for consistency checks. */
     public DigestNotes notes() {
         return notes;
     }
 
-    /** All watches of it. */
+    /** Returns the hub of all watches on this replica. */
     public WatchHub watches() {
         return watches;
     }
 
-    /** How many instances changed, and why. */
+    /** Returns the counters of instance changes by reason. */
     public ChangeCounts counts() {
         return counts;
     }

@@ -5,13 +5,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * Where a replica does what it must not do on the thread that applies the log.
+ * The executors to which a replica hands work that must not run on the apply thread.
  *
- * @param timer deadlines; runs short tasks only
- * @param completions where answers are made out of results
- * @param loops complete the reads and writes that they start, in place of {@code completions}
- * @param watchMarks keeps the watches in order; runs one task at a time
- * @param watchFanout sends them what they wait for
+ * @param timer runs timeouts and other short tasks
+ * @param completions completes reads and writes, and builds their responses
+ * @param loops event loops, which complete the reads and writes that they started in place of {@code completions}
+ * @param watchMarks appends changes to the watch history and wakes subscriptions; runs one task at a time
+ * @param watchFanout sends events to watchers
  */
 public record ReplicaThreads(
         ScheduledExecutorService timer,

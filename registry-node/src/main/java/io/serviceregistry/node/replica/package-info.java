@@ -1,4 +1,4 @@
-/** One replicated registry, as one node has it. */
+/** Assembles one node's replica of the registry from the applied state, the write and read paths, and the leader tasks. */
 @NullMarked
 package io.serviceregistry.node.replica;
 

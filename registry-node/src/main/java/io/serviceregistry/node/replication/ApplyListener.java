@@ -4,17 +4,20 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.List;
 
-/** Told what apply did, on its thread, after the view was published: only to hand over. */
+/**
+ * Listener for applied log entries and leader changes. Changes are reported on the apply thread after the view is published, so
+ * implementations must hand real work to another thread.
+ */
 public interface ApplyListener {
-    /** Commands changed the catalog, in this order. Many at once where many entries were there to apply. */
+    /** Called with the catalog changes of applied commands, in log order. One call may cover many log entries. */
     void changed(List<ChangeSet> changes);
 
-    /** The state was read from a snapshot, this node's own or another's: what led to it was not told. */
+    /** Called after the state was restored from a local or received snapshot. The changes that led to that state are not reported. */
     void restored(CatalogView view);
 
-    /** Another node leads, or none that this node knows of ({@code leaderId} is empty then). Called under Ratis' locks. */
+    /** Called when the leader changes; {@code leaderId} is empty if no leader is known. Runs while Ratis holds its locks. */
     void leaderChanged(String leaderId);
 
-    /** This node leads, and what it proposes from now on is of its own term. Called on the thread of apply. */
+    /** Called on the apply thread when this node is the leader and is ready to propose entries in its own term. */
     void leaderReady();
 }

@@ -15,15 +15,15 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read barrier of a node: rounds that each serve every read that arrived before the round started. Thread-safe.
+ * A read barrier that confirms linearizable reads in rounds. Each round serves all reads that arrived before it started. Thread-safe.
  *
- * <p>At most one round is under way and one gathers. A read never joins a round under way: what that round proves was
- * true before the read arrived. A round asks the leader of the present term how far the log is committed ({@link
- * ReadIndexLeader}); in doubt it asks again, and after {@link #READ_INDEX_ATTEMPTS} doubts it writes a barrier into the log,
- * which is always right. Then it waits until this node has applied that far.
+ * <p>At most one round runs while the next one collects reads. A read never joins a running round, whose read index may predate the read. A
+ * round requests the commit index from the current leader ({@link ReadIndexLeader}) and retries on failure. After
+ * {@link #READ_INDEX_ATTEMPTS} failures it writes a barrier command to the log instead, which is always safe. It then waits until this node
+ * has applied that index.
  *
- * <p>Reads are completed on their {@link EventLoops}, with one task for each loop. The next round starts behind that task, so a busy node
- * makes larger rounds, and an idle node waits for nothing.
+ * <p>Reads are completed on their {@link EventLoops}, in one task per loop. The next round starts after that task, so rounds grow with the
+ * load and an idle node adds no delay.
  */
 public final class CoalescedReadBarrier implements ReadBarrier {
     static final int READ_INDEX_ATTEMPTS = 3;
@@ -32,7 +32,7 @@ public final class CoalescedReadBarrier implements ReadBarrier {
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
     private static final Duration ROUND_BUDGET = Duration.ofSeconds(30);
 
-    /** The longest that a round waits for the event loops of the previous round: one that is stuck must not hold up the others. */
+    /** Maximum time that a round waits for the event loops of the previous round, so that one stuck loop does not delay the others. */
     static final Duration MAX_START_DELAY = Duration.ofMillis(50);
 
     private final ConsensusView consensus;
@@ -91,11 +91,11 @@ public final class CoalescedReadBarrier implements ReadBarrier {
             if (gathering == null) {
                 gathering = new Round();
             }
-            // Each loop starts the round itself, so that a loop that is stuck does not hold up the others.
+            // Every event loop tries to start the round, so that one stuck loop does not delay the others.
             start = gathering.reads.add(read, loop) && !underWay;
         }
         if (start && loop != null) {
-            loop.execute(this::startNext); // behind the other requests that this loop has already received
+            loop.execute(this::startNext); // runs after the requests that this loop has already received
         } else if (start) {
             startNext();
         }
@@ -104,8 +104,8 @@ public final class CoalescedReadBarrier implements ReadBarrier {
     }
 
     /**
-     * The time since the start of the last round that succeeded, in milliseconds; empty before the first. A millisecond that
-     * has begun counts: what was acknowledged within it need not be known here.
+     * Returns the milliseconds since the start of the last successful round, or empty if there was none. Rounds up, because this node may
+     * lack writes that were acknowledged within the last partial millisecond.
      */
     public OptionalLong ageMillis() {
         return confirmed
@@ -113,12 +113,12 @@ public final class CoalescedReadBarrier implements ReadBarrier {
                 : OptionalLong.empty();
     }
 
-    /** How many rounds have succeeded. */
+    /** Returns the number of read rounds that succeeded. */
     public long confirmedRounds() {
         return confirmedRounds.sum();
     }
 
-    /** How often the leader could not be asked, or did not know, so that it was asked again. */
+    /** Returns the number of read index attempts that failed or were inconclusive, and so were retried. */
     public long doubts() {
         return allDoubts.sum();
     }
@@ -133,11 +133,11 @@ public final class CoalescedReadBarrier implements ReadBarrier {
             gathering = null;
             underWay = true;
         }
-        // From here on nobody joins this round: its reads have all arrived.
+        // The round is sealed: later reads join the next round.
         round.start();
     }
 
-    /** Reads that are confirmed together. */
+    /** A group of linearizable reads that share one read index. */
     private final class Round {
         private final CompletionBatch<CompletableFuture<CatalogView>> reads = new CompletionBatch<>(executor);
         private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -152,7 +152,7 @@ public final class CoalescedReadBarrier implements ReadBarrier {
 
         private void attempt() {
             if (reads.allMatch(CompletableFuture::isDone)) {
-                finish(null); // every reader has given up
+                finish(null); // all reads of the round have timed out or were cancelled
                 return;
             }
             var unused = confirm().whenComplete((index, failure) -> {
@@ -167,7 +167,9 @@ public final class CoalescedReadBarrier implements ReadBarrier {
             });
         }
 
-        /** The index up to which this node must have applied; null means: ask again. */
+        /**
+         * Obtains the log index that this node must apply before it serves the reads. Completes with null if the attempt must be retried.
+         */
         private CompletableFuture<@Nullable Long> confirm() {
             if (doubts >= READ_INDEX_ATTEMPTS) {
                 doubts = 0;

@@ -24,7 +24,7 @@ final class CompletionBatch<T> {
         this.pool = pool;
     }
 
-    /** Groups the positions of writes in their list. */
+    /** Returns a batch of the indexes of {@code writes}, grouped by the event loop of each write. */
     static CompletionBatch<Integer> ofWrites(List<PendingWrite> writes, Executor pool) {
         CompletionBatch<Integer> batch = new CompletionBatch<>(pool);
         for (int i = 0; i < writes.size(); i++) {
@@ -60,10 +60,10 @@ final class CompletionBatch<T> {
     }
 
     /**
-     * The same, and each group also runs {@code next}. An event loop runs it once it has written its responses. The pool runs it first,
-     * because its continuations may take long.
+     * Completes all calls and runs {@code next} once per group. An event loop runs {@code next} after writing its responses. The pool runs
+     * it first, because its continuations may be slow.
      */
-    @SuppressWarnings("ReferenceEquality") // executors have no value
+    @SuppressWarnings("ReferenceEquality") // executors are compared by identity
     void complete(Consumer<T> completion, @Nullable Runnable next) {
         groups.forEach((executor, calls) -> executor.execute(() -> {
             if (next != null && executor == pool) {

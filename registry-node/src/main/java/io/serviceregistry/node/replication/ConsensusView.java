@@ -3,12 +3,9 @@ package io.serviceregistry.node.replication;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/**
- * Port to what this node knows of its place in the cluster. Every method may be called by any thread at any time, does not
- * block, and answers with this moment's value.
- */
+/** Read-only view of this node's Raft state. All methods are thread-safe, do not block, and return the current value. */
 public interface ConsensusView {
-    /** What a node plays. */
+    /** The Raft role of a node. */
     enum Role {
         LEADER,
         FOLLOWER,
@@ -16,38 +13,33 @@ public interface ConsensusView {
         NOT_SERVING
     }
 
-    /** The node's id. */
+    /** Returns the id of this node. */
     String nodeId();
 
-    /** The term; never goes back, and is durable before a vote is answered. */
+    /** Returns the current Raft term, which never decreases and is persisted before this node responds to a vote request. */
     long term();
 
-    /** The role. */
+    /** Returns the current Raft role of this node. */
     Role role();
 
-    /** The leader this node believes in; empty when it knows none. */
+    /** Returns the id of the leader as known to this node, or empty if no leader is known. */
     Optional<String> leaderId();
 
-    /** True when this node leads and an entry of its own term is committed and applied. */
+    /** Returns true if this node is the leader and an entry of its own term is committed and applied. */
     boolean isLeaderReady();
 
-    /** The term for which this node became ready as a leader last; 0 when it never did. */
+    /** Returns the last term in which this node became a ready leader, or 0 if it never did. */
     long readyTerm();
 
-    /**
-     * False while this node's state counts as wrong. Such a node, should it lead, answers nobody and takes no writes.
-     */
+    /** Returns false while this node's state has diverged. Such a node serves no reads and accepts no writes, even as the leader. */
     boolean isTrusted();
 
-    /** The highest index known committed; 0 while the member does not run. */
+    /** Returns the highest log index known to be committed, or 0 if the Raft server is not running. */
     long commitIndex();
 
-    /** The highest index applied here, entries of the library included; 0 while the member does not run. */
+    /** Returns the highest log index applied on this node, including internal Raft entries, or 0 if the Raft server is not running. */
     long appliedIndex();
 
-    /**
-     * The voters of the committed configuration; empty while the membership is changing, when no set of votes proves
-     * anything.
-     */
+    /** Returns the voters of the committed configuration, or empty during a membership change, when no single majority is a quorum. */
     Optional<SortedSet<String>> committedVoters();
 }

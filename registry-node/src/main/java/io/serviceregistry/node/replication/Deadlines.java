@@ -10,13 +10,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deadlines of many calls, with one timer task for the earliest. Nearly all calls complete in time, so a task for each would be
- * scheduled and cancelled for nothing. Thread-safe, never blocks.
+ * Tracks the deadlines of many calls with a single timer task for the earliest one. Nearly all calls complete in time, so a timer task per
+ * call would be wasted work. Thread-safe, never blocks.
  */
 final class Deadlines {
     private static final int MIN_PURGE_SIZE = 32;
 
-    /** A sweep visits every call, so sweeps are spaced by their cost: with 100,000 calls, a deadline is up to 20 ms late. */
+    /**
+     * Minimum delay before a sweep, per tracked call, because a sweep visits every call. With 100,000 calls, a timeout fires up to 20 ms
+     * late.
+     */
     private static final long SPACING_NANOS_PER_CALL = 200;
 
     private record Call(Future<?> result, long deadlineNanos, Runnable onLate) {}

@@ -7,38 +7,37 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to who votes and who leads, and to changing both. Thread-safe, does not block. */
+/** Reads and changes the Raft membership, and transfers leadership. Thread-safe, does not block. */
 public interface Electorate {
     /**
-     * The members as this node knows them from the log, in the order of their ids; while the membership changes, those before and
-     * after. The same list for as long as nothing changes.
+     * Returns the members according to this node's log, sorted by id. During a membership change this includes old and new members. Returns
+     * the same list instance until the membership changes.
      */
     List<Member> members();
 
-    /** Some of the members may be elsewhere than before. */
+    /** Notifies the Raft layer that the addresses of some members may have changed. */
     void membersMoved();
 
     /**
-     * Makes these the voters, in place of those that the asker knows; asked of the leader. New ones must run already, and are
-     * brought up to date first.
+     * Replaces the set of voters. Must be called on the leader. New voters must already be running, and are caught up first.
      *
-     * @param present the voters that are to be replaced: refused when they have changed
-     * @return completes when the change is committed, or exceptionally with a {@link NotProposedException} when this node does not
-     *     lead, with a {@link MembershipRefusedException} when the members stay as they are, such as while another change is
-     *     under way, and with an {@link IndeterminateOutcomeException} when it may come to the change yet
+     * @param present the expected current voters; the change is rejected if the actual voters differ
+     * @return a future that completes when the change is committed. It fails with {@link NotProposedException} if this node is not the
+     *     leader, with {@link MembershipRefusedException} if the change is rejected (for example, while another is in progress), and with
+     *     {@link IndeterminateOutcomeException} if the change may still take effect
      */
     CompletableFuture<Void> changeVoters(Collection<Member> present, Collection<Member> voters);
 
     /**
-     * Hands leadership to another node.
+     * Transfers leadership to another node.
      *
-     * @param target empty means any other
-     * @return completes when another node leads, or exceptionally with a {@link NotProposedException} when this node does not
-     *     lead, with a {@link MembershipRefusedException} when leadership stays where it is, such as while the members are being
-     *     changed, and with an {@link IndeterminateOutcomeException} when it has not moved after {@code timeout}
+     * @param target the new leader, or empty for any other node
+     * @return a future that completes when another node is the leader. It fails with {@link NotProposedException} if this node is not the
+     *     leader, with {@link MembershipRefusedException} if the transfer is rejected (for example, during a membership change), and with
+     *     {@link IndeterminateOutcomeException} if leadership has not moved within {@code timeout}
      */
     CompletableFuture<Void> transferLeadership(Optional<String> target, Duration timeout);
 
-    /** Whether this node is to stand for election from now on; it does at first. One that leads goes on leading. */
+    /** Sets whether this node may become a candidate in elections (initially true). A current leader does not step down. */
     void stand(boolean stands);
 }

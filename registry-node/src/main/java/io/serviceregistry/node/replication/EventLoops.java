@@ -4,12 +4,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port to the event loops of connections. A read or write that starts on an event loop is completed on the same loop, which then sends
- * the response without another hand-off. Its continuations must therefore be short. Thread-safe, never blocks.
+ * Finds the network event loop of the calling thread. A read or write that starts on an event loop is completed on the same loop, which
+ * sends the response without another hand-off, so continuations must be short. Thread-safe, never blocks.
  */
 @FunctionalInterface
 public interface EventLoops {
-    /** For callers without event loops. */
+    /** A lookup that never finds an event loop, for callers that have none. */
     EventLoops NONE = () -> null;
 
     /** Returns the event loop of the calling thread, always as the same object, or null if the thread is not an event loop. */

@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The followers' side of the write path: everything that waits goes to the leader in one batch per round. Confined to the thread that proposes.
+ * The follower's side of the write path: forwards all queued writes to the leader, in one batch per round. Confined to the proposer thread.
  */
 final class Forwarder {
     private record Batch(String leader, long sentAtNanos, CompletableFuture<List<ForwardedOutcome>> answer) {}
@@ -42,7 +42,7 @@ final class Forwarder {
         this.onFailure = onFailure;
     }
 
-    /** One round; false when there was nothing to do, or nobody to send it to. */
+    /** Forwards one batch. Returns false if nothing was sent, because no batch is ready or no leader is known. */
     boolean turn(long nowNanos) {
         String leader = consensus.leaderId().orElse(consensus.nodeId());
         if (leader.equals(consensus.nodeId())) {
@@ -77,7 +77,7 @@ final class Forwarder {
         return true;
     }
 
-    /** What was sent to a former leader, and not answered, need not wait for its timeout: that node may hang. */
+    /** Fails the batches that are in flight to a former leader without waiting for their timeout, because that node may hang. */
     void giveUp(String leader) {
         for (Batch batch : inFlight) {
             if (!batch.leader().equals(leader)) {
@@ -86,7 +86,10 @@ final class Forwarder {
         }
     }
 
-    /** Not for long: the batch may be lost, as after a cut link, and must not keep renewals from a leader that can be reached again. */
+    /**
+     * Returns true while new writes should wait for a recently sent batch. The wait is short, because that batch may be lost in a partition
+     * and must not delay renewals once the leader is reachable again.
+     */
     private boolean gathers(long nowNanos) {
         for (Batch batch : inFlight) {
             if (!batch.answer().isDone() && nowNanos - batch.sentAtNanos() < WriteConfig.GATHER_NANOS) {
@@ -98,7 +101,7 @@ final class Forwarder {
 
     private void complete(PendingWrite write, @Nullable ForwardedOutcome outcome) {
         if (outcome == null) {
-            // The call was sent and not answered: nobody here can say what became of it.
+            // The batch was sent but no response arrived, so the outcome of the write is unknown.
             onFailure.accept(write, new IndeterminateOutcomeException("the leader did not answer"));
             return;
         }

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.replication;
 
-/** A command may be in the log, now or later, or not: safe to try again only under the same request id. */
+/** Thrown if it is unknown whether a command was or will be committed. A retry is safe only with the same request id. */
 public final class IndeterminateOutcomeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,15 +1,15 @@
 package io.serviceregistry.node.replication;
 
-/** The classes of writes, in the order of serving; shed in the reverse. */
+/** The priority classes of writes, highest first. Each has its own queue. Under overload, the lowest priorities are shed first. */
 public enum Lane {
-    /** Renewals: the last to be shed, so that load never costs a live lease. */
+    /** Lease renewals. Shed last, so that overload never expires the lease of a live client. */
     RENEWAL,
-    /** Deregistrations, draining and operators' commands: they make room. */
+    /** Deregistrations, draining and operator commands, which free capacity. */
     LEAVE,
-    /** Barriers of linearizable reads. */
+    /** Barrier commands that linearizable reads write to the log. */
     READ,
-    /** Registrations and updates. */
+    /** Registrations and updates of instances. */
     REGISTRATION,
-    /** The nodes' own duties, expiry above all: after every renewal that has already arrived. */
+    /** Internal tasks of the nodes, mainly lease expiry. Ordered after every renewal that has already arrived. */
     DUTY
 }

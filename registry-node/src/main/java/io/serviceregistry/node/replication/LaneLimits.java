@@ -1,13 +1,13 @@
 package io.serviceregistry.node.replication;
 
 /**
- * How much may wait in each lane.
+ * The capacity of each write queue.
  *
- * @param commands the most commands
- * @param bytes the most bytes of commands
+ * @param commands maximum number of queued commands
+ * @param bytes maximum total size of the queued commands
  */
 public record LaneLimits(int commands, long bytes) {
-    /** About a second of work at the highest rates measured for one group of a Raft log. */
+    /** Default capacity: about one second of writes at the highest throughput measured for one Raft group. */
     public static final LaneLimits DEFAULT = new LaneLimits(20_000, 32L << 20);
 
     public LaneLimits {

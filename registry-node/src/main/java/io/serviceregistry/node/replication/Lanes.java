@@ -10,10 +10,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounded queues of writes, one for each class, served in the order of {@link Lane}. Any thread offers, one takes.
+ * Bounded write queues, one per priority, drained in the order of {@link Lane}. Any thread may offer; one thread drains.
  *
- * <p>Serving in order cannot starve a lane for long: what a lane may hold is bounded, and a round takes more than the
- * higher lanes get in a round of normal load. Under overload the lower lanes fill and are shed first, as they should.
+ * <p>Strict priority cannot starve a queue for long, because every queue is bounded and one round drains more than the higher priorities
+ * receive under normal load. Under overload, the lower priorities fill up and are shed first, as intended.
  */
 final class Lanes {
     private static final class Queued {
@@ -26,7 +26,7 @@ final class Lanes {
     private final LaneLimits limits;
     private final Semaphore work = new Semaphore(0);
 
-    /** The writes in all lanes. Guarded by {@link #lanes}. */
+    /** Total number of writes in all queues. Guarded by {@link #lanes}. */
     private int waiting;
 
     Lanes(LaneLimits limits) {
@@ -37,8 +37,8 @@ final class Lanes {
     }
 
     /**
-     * Takes a write in, or refuses because its lane is full. Only the first waiting write signals: a thread that leaves writes in the lanes
-     * is signalled when its round completes, and polls meanwhile.
+     * Enqueues a write, or returns false if its queue is full. Only the first queued write signals the proposer thread: if that thread
+     * leaves writes queued, it is signalled when its round completes, and polls meanwhile.
      */
     boolean offer(PendingWrite write) {
         boolean first;
@@ -59,8 +59,8 @@ final class Lanes {
     }
 
     /**
-     * Takes out the next writes, at most so many commands and bytes, but one at least; ended ones are dropped. The taken
-     * ones are being attempted from here on: who takes them must bring each attempt to an end.
+     * Removes the next writes within the given limits, but at least one if any is queued. Completed writes are dropped. The returned writes
+     * are marked as in flight, and the caller must finish each attempt.
      */
     List<PendingWrite> take(int maxCommands, long maxBytes) {
         List<PendingWrite> taken = new ArrayList<>();
@@ -86,35 +86,34 @@ final class Lanes {
         return taken;
     }
 
-    /** True when no write waits. */
     boolean isEmpty() {
         synchronized (lanes) {
             return waiting == 0;
         }
     }
 
-    /** How many writes wait in a lane. */
+    /** Returns the number of writes in the queue of the given priority. */
     int depth(Lane lane) {
         synchronized (lanes) {
             return queue(lane).writes.size();
         }
     }
 
-    /** How many writes a lane has refused because it was full. */
+    /** Returns the number of writes of the given priority that were rejected because their queue was full. */
     long shed(Lane lane) {
         synchronized (lanes) {
             return queue(lane).shed;
         }
     }
 
-    /** Wakes the thread that takes: something may have become possible. */
+    /** Wakes the proposer thread so that it checks for work again. */
     void signal() {
         if (work.availablePermits() == 0) {
             work.release();
         }
     }
 
-    /** Waits until something was offered or signalled, or the time is over. */
+    /** Blocks until a write is offered, {@link #signal} is called, or the timeout elapses. */
     void awaitSignal(long nanos) throws InterruptedException {
         if (work.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
             work.drainPermits();

@@ -6,51 +6,51 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Something only the leader proposes. Called by the thread that proposes: once when a term begins, then every tick
- * while it leads, or at once while it has more, and once when it leads no more. What it proposes comes after everything that
- * has already arrived.
+ * A periodic task that proposes commands on the leader only. The proposer thread calls it at the start of a term, then on every tick (or
+ * immediately while it has a backlog), and when leadership is lost. Its commands follow the client writes in the same log entry.
  */
 public interface LeaderDuty {
     /**
-     * This node leads.
+     * Called when this node becomes the leader.
      *
-     * @param current gives the state applied last, whenever it is asked
+     * @param current supplies the most recently applied state
      */
     void beginTerm(long term, Supplier<CatalogView> current);
 
     /**
-     * What is due.
+     * Returns the commands to propose now.
      *
-     * @param view the state applied last; never older than one that {@link #beginTerm} was given
-     * @param timeMillis the registry time of the entry these commands will be in
+     * @param view the most recently applied state; never older than a view that {@link #beginTerm} obtained
+     * @param timeMillis the registry time of the log entry that will contain the commands
      */
     List<Command> due(CatalogView view, long timeMillis);
 
     /**
-     * True when more was due at the last look than an entry should hold: it is asked for the rest with the next entry, behind
-     * what has arrived by then.
+     * Returns true if more commands were due at the last call than fit in one log entry. The task is then called again for the next entry,
+     * after the writes that have arrived by then.
      */
     default boolean hasMore() {
         return false;
     }
 
-    /** Returns true while it polls for responses of other nodes. Otherwise an idle leader without leases calls it only once a second. */
+    /**
+     * Returns true while the task polls for responses from other nodes. Otherwise an idle leader without leases calls the task only once a
+     * second.
+     */
     default boolean awaitsPeers() {
         return false;
     }
 
-    /**
-     * True for a duty that goes on while this node's state counts as wrong: what it proposes does not follow from the state.
-     */
+    /** Returns true if the task also runs while this node's state has diverged, because its commands do not depend on that state. */
     default boolean goesOnUntrusted() {
         return false;
     }
 
-    /** Returns true while the writes of callers must wait for a command of this duty. That must not take more than a few seconds. */
+    /** Returns true while client writes must wait for a command of this task. The delay must not exceed a few seconds. */
     default boolean delaysWrites(CatalogView view) {
         return false;
     }
 
-    /** This node leads no more: what was derived for the term may go. */
+    /** Called when this node loses leadership, so that the task can discard its per-term state. */
     default void endTerm() {}
 }

@@ -14,14 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one order in which the log takes effect on a node: the state changes, is judged, is published; then its changes are reported,
- * and whoever proposed them is answered. Nobody hears of what cannot be seen yet, and nobody sees what was not judged.
+ * Applies log entries in a fixed sequence: update the state, verify it, publish the view, notify the listener, and complete the proposal.
+ * So no change is reported before it is readable, and no state is readable before it is verified.
  *
- * <p>Changes of entries that others proposed are reported together while more of them are there to apply, as after a restart: each
- * report wakes threads, and where processors are short, giving way to them takes longer than to apply.
+ * <p>While a backlog of entries from other nodes is applied, as after a restart, their changes are reported in batches. Each report wakes
+ * other threads, which on few processors costs more than applying the entry.
  *
- * <p>Confined to the thread that applies the log, whatever keeps that log. An exception from here is a fault: this replica is not what
- * it should be, and the node ends.
+ * <p>Confined to the apply thread, and independent of the log implementation. Any exception from this class is a fatal error: the replica
+ * is invalid and the node exits.
  */
 public final class LogApplier {
     private static final int MAX_UNREPORTED = 500;
@@ -33,7 +33,9 @@ public final class LogApplier {
     private final List<ChangeSet> unreported = new ArrayList<>();
     private ReplicatedState state = new RegistryState(StateImage.empty());
 
-    /** @param supportedLevel the highest feature level that this node understands */
+    /**
+     * @param supportedLevel the highest feature level that this node supports
+     */
     public LogApplier(Views views, ApplyListener listener, StateJudge judge, int supportedLevel) {
         this.views = views;
         this.listener = listener;
@@ -41,20 +43,20 @@ public final class LogApplier {
         this.supportedLevel = supportedLevel;
     }
 
-    /** Told of leaders too. */
+    /** Returns the apply listener, which must also be notified of leader changes. */
     public ApplyListener listener() {
         return listener;
     }
 
-    /** Says whether the state may be kept and shown. */
+    /** Returns the verifier that decides whether this node's state may be served and saved in snapshots. */
     public StateJudge judge() {
         return judge;
     }
 
     /**
-     * Goes on from a snapshot, this node's own or another's.
+     * Replaces the state with that of a local or received snapshot.
      *
-     * @throws NewerLevelException when another version must run here; the state before is kept
+     * @throws NewerLevelException if the snapshot needs a newer version of the node; the previous state is retained
      */
     public StateImage restore(ReplicatedState restored) {
         StateImage image = restored.image();
@@ -69,12 +71,11 @@ public final class LogApplier {
     }
 
     /**
-     * Applies the next entry of the log.
+     * Applies the next log entry and returns the resulting state.
      *
-     * @param proposer waits for the results, when it is this node that has proposed the entry
-     * @param more whether the entry after it is there to apply
-     * @return the state after it
-     * @throws NewerLevelException when another version must run here
+     * @param proposer the future for the results if this node proposed the entry, otherwise null
+     * @param more whether the next entry is already available to apply
+     * @throws NewerLevelException if the entry needs a newer version of the node
      */
     public StateImage apply(
             long term, long logIndex, Entry entry, @Nullable CompletableFuture<List<Result>> proposer, boolean more) {
@@ -97,7 +98,7 @@ public final class LogApplier {
         return image;
     }
 
-    /** Passes an entry that is not ours. */
+    /** Advances the applied index past an internal Raft entry, which contains no commands. */
     public StateImage skipTo(long term, long logIndex) {
         state.skipTo(term, logIndex);
         StateImage image = publish();
@@ -120,14 +121,20 @@ public final class LogApplier {
         return image;
     }
 
-    /** Before anybody sees the state: raising the level changes nothing but the level, so nothing has been decided wrongly yet. */
+    /**
+     * Rejects an unsupported feature level before the state is published. Raising the level changes nothing else, so no command has been
+     * applied incorrectly yet.
+     */
     private void requireSupported(StateImage image) {
         if (image.featureLevel() > supportedLevel) {
             throw new NewerLevelException(image.featureLevel(), supportedLevel);
         }
     }
 
-    /** The command is in the log and takes effect there; what a state that counts as wrong made of it is told to nobody. */
+    /**
+     * Completes a proposal with its results. If this node's state has diverged, the results may be wrong and are withheld, although the
+     * committed commands still take effect.
+     */
     private void answer(CompletableFuture<List<Result>> proposer, List<Result> results) {
         if (judge.isTrusted()) {
             proposer.complete(results);

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.replication;
 
-/** The members stay as they are; the message says why, for people. */
+/** Thrown if a membership change or leadership transfer is rejected and has no effect. The message gives a human-readable reason. */
 public final class MembershipRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.replication;
 
-/** The state uses a feature level that this node does not understand: another version must run here. */
+/** Thrown if the replicated state uses a feature level that this node does not support, so the node must be upgraded. */
 public final class NewerLevelException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.replication;
 
-/** No majority confirmed in time that a read would be up to date. Nothing was changed; safe to try again. */
+/** Thrown if no quorum confirmed a linearizable read in time. Nothing was changed, so a retry is safe. */
 public final class NoQuorumException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

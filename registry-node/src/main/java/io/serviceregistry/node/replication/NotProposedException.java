@@ -1,32 +1,31 @@
 package io.serviceregistry.node.replication;
 
-/** A command was not handed to the log and never will be: safe to try again, here or elsewhere. */
+/** Thrown if a command was not appended to the log and never will be. A retry is safe, on this node or another. */
 public final class NotProposedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Why. */
+    /** The reason why a command was not proposed. */
     public enum Reason {
         /** No leader could be reached in time. */
         NO_LEADER,
-        /** The node asked does not lead. Between nodes only: the node that was called first tries again. */
+        /** The receiving node is not the leader. Used only between nodes: the node that the client called retries. */
         NOT_LEADER,
-        /** The command's lane is full. */
+        /** The write queue for the command's priority is full. */
         OVERLOADED,
-        /** It waited longer than it was good for. */
+        /** The deadline of the command passed before it was proposed. */
         DEADLINE_PASSED,
-        /** The node is stopping. */
+        /** The node is shutting down. */
         STOPPING
     }
 
     private final Reason reason;
 
     public NotProposedException(Reason reason) {
-        // Part of the normal course under load: without a stack trace, and cheap.
+        // Common under load, so no stack trace is captured.
         super(reason.name(), null, false, false);
         this.reason = reason;
     }
 
-    /** Why. */
     public Reason reason() {
         return reason;
     }

@@ -9,40 +9,46 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port to the other nodes. Thread-safe, never blocks. A call that cannot be answered in time completes exceptionally; after
- * {@link #forward} that means: indeterminate.
+ * Asynchronous requests to the other nodes. Thread-safe, never blocks. A request fails if no response arrives in time; for
+ * {@link #forward}, the outcome of the commands is then unknown.
  */
 public interface Peers {
-    /** A command on its way to the leader; {@code remaining} is how long it is still good for. */
+    /** A command that a follower forwards to the leader. {@code remaining} is the time left until its deadline. */
     record ForwardedCommand(Lane lane, LoggedCommand command, Duration remaining) {}
 
-    /** What became of a forwarded command: exactly one of a result, a reason not to have proposed it, or neither: indeterminate. */
+    /**
+     * The outcome of a forwarded command: either its result, or the reason why it was not proposed. If both are null, the outcome is
+     * unknown.
+     */
     record ForwardedOutcome(@Nullable Result result, NotProposedException.@Nullable Reason notProposed) {
-        /** It may be in the log or not. */
+        /** The outcome of a command that may or may not be in the log. */
         public static final ForwardedOutcome INDETERMINATE = new ForwardedOutcome(null, null);
     }
 
-    /** The leader's answer to a read index request. */
+    /** The leader's response to a read index request. */
     sealed interface ReadIndexAnswer {
-        /** A majority is at the term; everything acknowledged before the request is at or below the index. */
+        /** A majority confirmed the leader's term. Every write acknowledged before the request is at or below {@code commitIndex}. */
         record Index(long commitIndex) implements ReadIndexAnswer {}
 
-        /** The node does not lead the term, or no majority confirmed it in time. */
+        /** The read must be retried: the node is not the leader of the term, or no majority confirmed it in time. */
         record Retry() implements ReadIndexAnswer {}
 
-        /** The membership is changing: only the log proves anything. */
+        /** The membership is changing, so the read must be confirmed by a barrier command in the log. */
         record UseLogBarrier() implements ReadIndexAnswer {}
     }
 
-    /** Hands commands to a node that is believed to lead; one outcome for each, in their order. */
+    /** Forwards commands to the presumed leader, and returns one outcome per command, in order. */
     CompletableFuture<List<ForwardedOutcome>> forward(String nodeId, List<ForwardedCommand> commands, Duration timeout);
 
-    /** Asks the leader of a term how far its log is committed. */
+    /** Requests the commit index from the leader of {@code term}. */
     CompletableFuture<ReadIndexAnswer> readIndex(String nodeId, long term, Duration timeout);
 
-    /** Asks a node for its term. */
+    /** Requests the current Raft term of a node. */
     CompletableFuture<Long> currentTerm(String nodeId, Duration timeout);
 
-    /** Asks a node for its state digest after a log index; empty when it does not know it, yet or any more. */
+    /**
+     * Requests a node's state digest at a log index. The result is empty if the node has not reached that index or no longer has the
+     * digest.
+     */
     CompletableFuture<OptionalLong> stateDigest(String nodeId, long logIndex, Duration timeout);
 }

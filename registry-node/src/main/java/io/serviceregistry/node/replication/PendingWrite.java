@@ -12,9 +12,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command on its way into the log, through one attempt or several. Thread-safe: the first end wins.
+ * A submitted command, tracked across its attempts until it completes. Thread-safe: the first completion wins.
  *
- * <p>What it never does is to say «not proposed» once any attempt may have reached the log.
+ * <p>It never fails with {@link NotProposedException} once any attempt may have reached the log.
  */
 final class PendingWrite {
     private final Lane lane;
@@ -29,10 +29,8 @@ final class PendingWrite {
     private boolean ended;
 
     /**
-     * A command to be written.
-     *
-     * @param forwarded true when another node tries again, not this one
-     * @param deadlineNanos on the node's monotonic clock
+     * @param forwarded true if another node forwarded the command and is responsible for retries
+     * @param deadlineNanos the deadline on this node's monotonic clock
      * @param loop the event loop of the caller, or null if it has none
      */
     PendingWrite(
@@ -76,10 +74,10 @@ final class PendingWrite {
     }
 
     /**
-     * An attempt begins: from here on nobody but the log knows. False when the write has ended, and must not be attempted.
+     * Marks the write as in flight. Returns false if the write has already completed and must not be attempted.
      *
-     * <p>Decided together with {@link #fail}: a write that runs out of time while it is being taken is either told «not
-     * proposed» and left out, or attempted and told «indeterminate».
+     * <p>Atomic with {@link #fail}: a write that times out while it is dequeued is either skipped and reported as not proposed, or
+     * attempted and reported as indeterminate.
      */
     synchronized boolean attempt() {
         if (ended || done.isDone()) {
@@ -91,14 +89,16 @@ final class PendingWrite {
 
     void complete(Result result) {
         if (result.outcome() instanceof Outcome.Rejected rejected && isAboutThisAttempt(rejected.reason())) {
-            // An earlier attempt may still be on its way to the log: «not applied» would say too much.
+            // An earlier attempt may still reach the log, so reporting "not applied" could be wrong.
             indeterminateIfAttemptedBefore(result);
         } else {
             done.complete(result);
         }
     }
 
-    /** A full table of requests says nothing of the same command a moment later. */
+    /**
+     * Returns true if the rejection applies to this attempt only: a full deduplication table may accept the same command a moment later.
+     */
     private static boolean isAboutThisAttempt(Rejection reason) {
         return reason == Rejection.TOO_MANY_REQUESTS_REMEMBERED;
     }
@@ -115,7 +115,7 @@ final class PendingWrite {
         }
     }
 
-    /** An attempt ended without reaching the log; true when this node should try again. */
+    /** Records that an attempt did not reach the log. Returns true if this node should retry the write. */
     boolean notProposed(Reason reason) {
         synchronized (this) {
             inFlight = false;
@@ -127,7 +127,7 @@ final class PendingWrite {
         return false;
     }
 
-    /** An attempt ended, and nobody can say how; true when this node should try again. */
+    /** Records that the outcome of an attempt is unknown. Returns true if this node should retry the write. */
     boolean indeterminate() {
         synchronized (this) {
             mayBeInLog = true;
@@ -140,21 +140,21 @@ final class PendingWrite {
         return false;
     }
 
-    /** Ends it without a result. */
+    /** Fails the write: as indeterminate if an attempt may have reached the log, otherwise as not proposed. */
     void fail(Reason reason) {
         boolean indeterminate;
         synchronized (this) {
             ended = true;
             indeterminate = mayBeInLog || inFlight;
         }
-        // Outside the lock: callers' continuations run in here.
+        // Complete outside the lock, because the callers' continuations run here.
         done.completeExceptionally(
                 indeterminate
                         ? new IndeterminateOutcomeException("the attempt was not answered in time")
                         : new NotProposedException(reason));
     }
 
-    /** With a request id apply repeats nothing; renewals and barriers may be repeated. */
+    /** Returns true if a retry is harmless: commands with a request id are deduplicated, and renewals and barriers are idempotent. */
     private boolean isRepeatable() {
         return command.request() != null
                 || command.command() instanceof RenewLeases

@@ -20,20 +20,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of the write path: everything that waits becomes one entry per round (group commit), and a few
- * slow rounds overlap. Confined to the thread that proposes.
+ * The leader's side of the write path: turns all queued writes into one log entry per round (group commit). If rounds are slow, a few are
+ * pipelined. Confined to the proposer thread.
  *
- * <p>The first entry of a term begins it in the log and adopts this node's settings. Duties come last in an entry, so
- * that an expiry is proposed only after the renewals that have already arrived. An entry goes out at least every
- * {@link #TIME_ENTRY_NANOS} while a lease exists, so that registry time moves on every node.
+ * <p>The first entry of a term records the start of the term and adopts this node's cluster settings. Commands of leader tasks come last in
+ * an entry, so an expiry follows the renewals that have already arrived. While a lease exists, an entry is proposed at least every
+ * {@link #TIME_ENTRY_NANOS}, so that registry time advances on every node.
  */
 final class Proposer {
-    /** Below the promised 500 ms by a few ticks. */
+    /** Maximum interval between log entries while a lease exists. A few ticks below the guaranteed 500 ms. */
     static final long TIME_ENTRY_NANOS = Duration.ofMillis(400).toNanos();
-    /** Without leases there is nothing to time; the entries keep the followers' view of the leader fresh. */
+    /** Interval between empty log entries while no lease exists. They keep the followers' view of the leader fresh. */
     static final long IDLE_ENTRY_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Earlier than any registry time, which never goes back. */
+    /** Timestamp of an entry that must not advance registry time, which never decreases. */
     private static final long NO_TIME = 0;
 
     private static final long BEGIN_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
@@ -50,7 +50,8 @@ final class Proposer {
     private final LongSupplier wallMillis;
     private final LongAdder entries = new LongAdder();
     private final LongAdder commandsInThem = new LongAdder();
-    // A new one for each term: what an old term's log never answers must not take up room for ever.
+    // Number of entries in flight. Replaced in each term, so that proposals of an old term that never complete do not
+    // count against the limit.
     private AtomicInteger inFlight = new AtomicInteger();
     private boolean leads;
     private boolean begun;
@@ -61,7 +62,7 @@ final class Proposer {
     private long nudgedAtNanos;
     private boolean lastEntryWasEmpty;
 
-    /** True if a duty may be waiting for an entry in flight. Set before {@link #inFlight} is read, so that no signal is missed. */
+    /** True if a leader task may be waiting for an entry in flight. Set before {@link #inFlight} is read, so that no signal is missed. */
     private volatile boolean dutiesWait;
 
     Proposer(
@@ -86,7 +87,7 @@ final class Proposer {
         this.clock = new RegistryClock(config.tick().toNanos());
     }
 
-    /** One round; false when there was nothing to do or no room to do it. */
+    /** Runs one round. Returns false if there was nothing to propose, or if it must wait for entries in flight. */
     boolean turn(long nowNanos) {
         long now = consensus.term();
         if (!consensus.isLeaderReady() || consensus.readyTerm() != now) {
@@ -95,7 +96,7 @@ final class Proposer {
         if (!leads || term != now) {
             begin(now, nowNanos);
         }
-        // Taken after the duties began: what they saw then is in it.
+        // Read the view after the leader tasks have started, so that it is no older than any view they saw.
         CatalogView view = views.current();
         StateImage image = view.image();
         long timeMillis = clock.read(image.timeMillis(), nowNanos);
@@ -127,12 +128,12 @@ final class Proposer {
     }
 
     /**
-     * Returns how long the thread may sleep if no write waits: a tick, or until the next idle entry if there is nothing to time. While a
-     * lease exists, the clock must be read every tick, because that limits what a pause of the process takes from the lease.
+     * Returns how long the proposer thread may sleep if no write is queued: one tick, or until the next empty entry if the leader is idle.
+     * While a lease exists, the clock must be read every tick, which limits how much of a process pause counts against the lease.
      */
     long planSleep(long nowNanos) {
         long tickNanos = config.tick().toNanos();
-        // In this order: an entry that is no longer in flight is in the view.
+        // Check the in-flight count before the view: an entry that is no longer in flight is already in the view.
         boolean idle = leads
                 && lastEntryWasEmpty
                 && inFlight.get() == 0
@@ -155,7 +156,7 @@ final class Proposer {
         return false;
     }
 
-    /** True while a duty has more than an entry takes. */
+    /** Returns true if any leader task has a backlog that did not fit in the last entry. */
     private boolean hasMore() {
         for (LeaderDuty duty : duties) {
             if (duty.hasMore()) {
@@ -170,9 +171,9 @@ final class Proposer {
     }
 
     /**
-     * While this node's state counts as wrong it leads in name: the lanes wait for another leader, and its entries move no
-     * time, so that no lease ages while nobody is heard. Entries there must be: without them nobody could be compared again, and,
-     * where nobody knows whose state is right, nobody be trusted again.
+     * Runs one round on a leader whose state has diverged. Queued writes wait for another leader, and entries do not advance registry time,
+     * so no lease ages while renewals are not accepted. Entries are still needed: without them no further consistency check could run, and
+     * if no digest has a majority, no node could become trusted again.
      */
     private boolean turnUntrusted(CatalogView view, long nowNanos) {
         List<LoggedCommand> commands = new ArrayList<>();
@@ -186,9 +187,10 @@ final class Proposer {
     }
 
     /**
-     * When a connection breaks with the acknowledgements of all entries in flight, the log sends none of them again: it learns what a
-     * follower holds from the answer to a later entry alone. So a later one goes out, which says nothing and moves no time. It takes no
-     * room, or a slow disk would leave none for writes; the log refuses what is too many for it.
+     * Proposes an empty entry that makes Raft resume replication. If a broken connection loses the acknowledgements of all entries in
+     * flight, Raft does not resend them, and learns the follower's position only from the response to a later entry. The empty entry does
+     * not advance registry time. It is exempt from the in-flight limit, or a slow disk would leave no capacity for writes; Raft rejects
+     * entries beyond its own limit.
      */
     private void nudge(long nowNanos) {
         if (nowNanos - proposedAtNanos >= IDLE_ENTRY_NANOS && nowNanos - nudgedAtNanos >= IDLE_ENTRY_NANOS) {
@@ -198,7 +200,7 @@ final class Proposer {
         }
     }
 
-    /** This node does not lead any more, as far as it knows. */
+    /** Stops the leader tasks if this node was the leader until now. */
     void endTerm() {
         if (leads) {
             leads = false;
@@ -212,7 +214,7 @@ final class Proposer {
         lastEntryWasEmpty = false;
         term = newTerm;
         inFlight = new AtomicInteger();
-        // A monotonic clock may show any number, so «never» is told by flags or set here.
+        // The monotonic clock has an arbitrary origin, so 0 cannot mean "never": reset the timestamps here.
         proposedAtNanos = nowNanos;
         nudgedAtNanos = nowNanos;
         dutiesAtNanos = nowNanos - config.tick().toNanos();
@@ -220,7 +222,7 @@ final class Proposer {
         duties.forEach(duty -> duty.beginTerm(newTerm, views::current));
     }
 
-    /** What the first entry of a term begins with; again when the log does not show it a while later. */
+    /** Returns the commands that start a term in the log. Returns them again if they have not been applied after a second. */
     private List<LoggedCommand> beginnings(StateImage image, long nowNanos) {
         List<LoggedCommand> commands = new ArrayList<>();
         if (begun && (image.scalars().begunTerm() == term || nowNanos - beganAtNanos <= BEGIN_AGAIN_NANOS)) {
@@ -229,7 +231,7 @@ final class Proposer {
         begun = true;
         beganAtNanos = nowNanos;
         if (!image.scalars().settings().equals(config.settings())) {
-            // Before the term begins in the log: the grace it sets is then this leader's.
+            // Adopt the settings first, so that the new term uses this leader's grace period.
             commands.add(LoggedCommand.internal(new AdoptSettings(config.settings())));
         }
         commands.add(LoggedCommand.internal(new BeginTerm(term)));
@@ -259,12 +261,12 @@ final class Proposer {
         return image.leases().isEmpty() ? IDLE_ENTRY_NANOS : TIME_ENTRY_NANOS;
     }
 
-    /** How many entries were given to the log; read by any thread. */
+    /** Returns the number of log entries proposed. May be called from any thread. */
     long entriesProposed() {
         return entries.sum();
     }
 
-    /** How many commands were in them, the leader's own included; read by any thread. */
+    /** Returns the number of commands proposed, including those of leader tasks. May be called from any thread. */
     long commandsProposed() {
         return commandsInThem.sum();
     }
@@ -276,7 +278,7 @@ final class Proposer {
         CompletionBatch<Integer> callers = CompletionBatch.ofWrites(writes, completions);
         AtomicInteger room = inFlight;
         room.incrementAndGet();
-        // Runs on the thread of apply, or under a lock of the log: it only hands over.
+        // This callback runs on the apply thread or under a Raft lock, so it only hands work to other threads.
         var unused = replicator.propose(entry).whenComplete((results, failure) -> {
             room.decrementAndGet();
             if (dutiesWait || !lanes.isEmpty()) {

@@ -4,13 +4,13 @@ import io.serviceregistry.node.core.view.CatalogView;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** What a linearizable read waits for. Thread-safe, never blocks. */
+/** The barrier that makes a read linearizable, by waiting until the local state is up to date. Thread-safe, never blocks. */
 public interface ReadBarrier {
     /**
-     * Waits until this node has applied everything that was acknowledged anywhere before this call.
+     * Waits asynchronously until this node has applied every write that any node acknowledged before this call.
      *
-     * @return completes with a view that reflects all of it, or exceptionally with a {@link NoQuorumException} when no
-     *     majority confirmed it within {@code budget}
+     * @return a future for a view that includes those writes. It fails with {@link NoQuorumException} if no majority confirmed the read
+     *     within {@code budget}
      */
     CompletableFuture<CatalogView> await(Duration budget);
 }

@@ -13,23 +13,24 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The leader's part of a linearizable read: how far was the log committed when the read arrived, and does a majority still
- * follow me? Thread-safe.
+ * The leader's side of the Raft ReadIndex protocol: returns the commit index once a majority has confirmed the leader's term. Thread-safe.
  *
- * <p>Why the answer is safe. A write acknowledged before the read arrived was committed by the leader of some term T'. If T'
- * is not above the caller's term T, this node leads T with an entry of its own term committed, so the write is at or below
- * its commit index. If T' is above T, its leader was elected by a majority that had moved to T' before the read arrived; but
- * a majority of this leader's committed voters, each asked after the read arrived, is still at T: two majorities of one
- * set of voters meet, and terms never go back. No clock is involved.
+ * <p>Safety does not depend on clocks. A write acknowledged before the read arrived was committed by the leader of some term T'. If T' is
+ * at most the caller's term T, the write is at or below this node's commit index, because this node leads T and has committed an entry of
+ * T. If T' were above T, a majority would have moved to T' before the read arrived. But a majority of the committed voters, each queried
+ * after the read arrived, is still at T; majorities intersect, and terms never decrease.
  *
- * <p>The quorum is counted over this leader's own committed voters: a lagging follower may believe in a smaller, older
- * set. While the membership changes no single majority proves anything, and the log decides.
+ * <p>The quorum is counted over the leader's committed voters, because a lagging follower may know an older, smaller set. During a
+ * membership change no single majority is a quorum, so the caller must write a barrier to the log instead.
  *
- * <p>It first asks only as many voters as the majority needs, preferring those that confirmed last. It asks all others after a failure, or
- * after {@link #ASK_ALL_AFTER}.
+ * <p>At first only as many voters are queried as the majority needs, preferring those that confirmed last. All others are queried after a
+ * failure, or after {@link #ASK_ALL_AFTER}.
  */
 public final class ReadIndexLeader {
-    /** The most that a voter that has stopped responding adds to a read. Later reads prefer another voter. */
+    /**
+     * Delay before the remaining voters are queried, and so the most that an unresponsive voter adds to a read. Later reads prefer another
+     * voter.
+     */
     static final Duration ASK_ALL_AFTER = Duration.ofMillis(10);
 
     private final ConsensusView consensus;
@@ -38,7 +39,9 @@ public final class ReadIndexLeader {
     private final Deadlines deadlines;
     private volatile List<String> preferred = List.of();
 
-    /** Asks other voters through {@code peers}, each for {@code timeout} at most. */
+    /**
+     * @param timeout the timeout of each request for another voter's term
+     */
     public ReadIndexLeader(
             ConsensusView consensus, Peers peers, Duration timeout, Clock clock, ScheduledExecutorService timer) {
         this.consensus = consensus;
@@ -48,9 +51,9 @@ public final class ReadIndexLeader {
     }
 
     /**
-     * Answers a caller whose last read arrived before it took {@code term}.
+     * Returns the read index for a caller. The caller must have read {@code term} after the last of its reads arrived.
      *
-     * @param callerId the node that asks; its own term counts as its vote, if it is a voter
+     * @param callerId the requesting node; if it is a voter, its request counts as its confirmation of the term
      */
     public CompletableFuture<ReadIndexAnswer> readIndex(String callerId, long term) {
         if (!leads(term)) {
@@ -75,7 +78,10 @@ public final class ReadIndexLeader {
                 : new Confirmation(others, missing, term, answer).start();
     }
 
-    /** The role is looked at between two looks at the term: a deposed leader changes its role first. */
+    /**
+     * Returns true if this node is the ready, trusted leader of the term. Reads the role between two reads of the term, because a deposed
+     * leader changes its role first.
+     */
     private boolean leads(long term) {
         return consensus.term() == term
                 && consensus.role() == Role.LEADER
@@ -85,7 +91,7 @@ public final class ReadIndexLeader {
                 && consensus.term() == term;
     }
 
-    /** Collects the terms of {@code needed} other voters. Each voter is asked at most once. */
+    /** Collects confirmations of the term from {@code needed} other voters. Each voter is queried at most once. */
     private final class Confirmation {
         private final List<String> voters;
         private final int needed;

@@ -1,11 +1,11 @@
 package io.serviceregistry.node.replication;
 
 /**
- * Registry time on the leader: what the next entry will say. Confined to the thread that proposes.
+ * The leader's source of registry time, the replicated timestamp of each log entry. Confined to the proposer thread.
  *
- * <p>It runs with the monotonic clock, but a reading counts for two ticks at most: what a pause of the process took longer
- * is discarded, never made up, because during the pause nobody could be heard. And it is never more than a second
- * ahead of the entry applied last: while nothing commits, it stands still.
+ * <p>It follows the monotonic clock, but advances by at most two ticks per reading. The rest of a process pause is discarded for good,
+ * because no renewal could be received during the pause. It also stays at most one second ahead of the last applied entry, so it stops
+ * while nothing commits.
  */
 final class RegistryClock {
     static final long MAX_AHEAD_MILLIS = 1_000;
@@ -21,7 +21,7 @@ final class RegistryClock {
         this.maxStepNanos = 2 * tickNanos;
     }
 
-    /** Continues from the entry applied last: a new term begins. */
+    /** Restarts the clock from the time of the last applied entry, at the start of a term. */
     void start(long appliedMillis, long nowNanos) {
         timeMillis = appliedMillis;
         fractionNanos = 0;
@@ -29,12 +29,12 @@ final class RegistryClock {
         readAtNanos = nowNanos;
     }
 
-    /** Lets the next reading count a planned sleep, which is not a pause. Only to be called while no lease exists. */
+    /** Lets the next reading count a planned sleep, which would otherwise be discarded as a pause. Call only while no lease exists. */
     void expectSleep(long nanos) {
         sleepNanos = nanos;
     }
 
-    /** Reads the time; to be called once a tick at least, except after {@link #expectSleep}. */
+    /** Returns the registry time in milliseconds. Must be called at least once per tick, except after {@link #expectSleep}. */
     long read(long appliedMillis, long nowNanos) {
         fractionNanos += Math.min(nowNanos - readAtNanos, maxStepNanos + sleepNanos);
         sleepNanos = 0;

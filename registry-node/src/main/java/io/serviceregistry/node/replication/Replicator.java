@@ -6,17 +6,17 @@ import io.serviceregistry.node.core.command.Result;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to the replicated log. */
+/** Appends entries to the replicated Raft log. */
 public interface Replicator {
     /**
-     * Proposes an entry in this node's name. Called by one thread; does not block for longer than an append to memory.
+     * Proposes a log entry. Called by one thread; blocks no longer than an in-memory append.
      *
-     * @return completes with one result per command once the entry is committed and applied here, or exceptionally with
-     *     {@link NotProposedException} (it will never be applied) or {@link IndeterminateOutcomeException}. Completes on the
-     *     thread of apply: continuations only hand over.
+     * @return a future for one result per command, completed once the entry is committed and applied on this node. It fails with
+     *     {@link NotProposedException} if the entry will never be applied, or with {@link IndeterminateOutcomeException}. Completed on the
+     *     apply thread, so continuations must not block
      */
     CompletableFuture<List<Result>> propose(Entry entry);
 
-    /** How many bytes a command takes in an entry. */
+    /** Returns the encoded size of a command in a log entry, in bytes. */
     int sizeOf(LoggedCommand command);
 }

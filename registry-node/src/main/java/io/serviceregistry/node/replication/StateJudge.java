@@ -3,22 +3,19 @@ package io.serviceregistry.node.replication;
 import io.serviceregistry.node.core.state.StateImage;
 
 /**
- * Port to the judge of this node's state: whether it may be shown, decided from and kept. Told by the thread of apply, asked
- * by any; does not block.
+ * Tracks whether this node's state matches the majority's, and so may be served, acted on and saved in snapshots. Updated by the apply
+ * thread and read by any thread; does not block.
  */
 public interface StateJudge {
-    /** The state was replaced by that of a snapshot. */
+    /** Called after the state was restored from a snapshot. */
     void restored(StateImage image);
 
-    /**
-     * The state after the next index of the log, entries of the library included: none is left out. Called before anybody sees
-     * the view or hears a result.
-     */
+    /** Called with the state after every log index, including internal Raft entries, before the view or any result becomes visible. */
     void applied(StateImage image);
 
-    /** False while this node's state counts as wrong: whatever is made from it must not leave the node. */
+    /** Returns false while this node's state has diverged. Nothing derived from a diverged state may leave the node. */
     boolean isTrusted();
 
-    /** The last log index at which the state was found to be that of the majority; 0 when it never was. */
+    /** Returns the last log index at which this node's state matched the majority's, or 0 if there is none. */
     long agreedIndex();
 }

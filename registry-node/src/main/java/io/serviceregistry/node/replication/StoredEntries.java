@@ -4,17 +4,17 @@ import io.serviceregistry.node.core.command.Entry;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Port to the entries on this node's own disk, committed or not. Thread-safe. */
+/** Reads the Raft log entries on this node's disk, whether committed or not. Thread-safe. */
 public interface StoredEntries {
-    /** The position of an entry. Two logs that end at the same position are equal. */
+    /** The term and index of the last log entry. Two logs that end at the same term and index are equal. */
     record End(long term, long index) {}
 
-    /** Returns the highest index that the disk proved committed when the node started, or -1. Does not block. */
+    /** Returns the highest index that was known from disk to be committed when the node started, or -1. Does not block. */
     long committedAtStart();
 
-    /** Returns the position of the last entry. May block. */
+    /** Returns the term and index of the last log entry. May block. */
     End end();
 
-    /** Reads the entries after an index, in order. Blocks on the disk. */
+    /** Reads the log entries after {@code index}, in order. Blocks on disk I/O. */
     void readAfter(long index, Consumer<Entry> reader) throws IOException;
 }

@@ -3,8 +3,8 @@ package io.serviceregistry.node.replication;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to what the other nodes understand. Thread-safe, does not block. */
+/** Queries the feature levels that other nodes support. Thread-safe, does not block. */
 public interface SupportedLevels {
-    /** Asks a node for the highest feature level that it understands; completes exceptionally when it does not answer in time. */
+    /** Requests the highest feature level that a node supports. The future fails if the node does not respond in time. */
     CompletableFuture<Integer> supportedLevel(String nodeId, Duration timeout);
 }

@@ -9,9 +9,9 @@ import java.util.concurrent.Executor;
 import java.util.function.ToLongFunction;
 
 /**
- * The view published last, and who waits for a later one. Apply publishes, any thread reads.
+ * Holds the latest catalog view, and lets callers wait for a later one. The apply thread publishes; any thread may read.
  *
- * <p>Waiters complete on the executor, never on the thread of apply.
+ * <p>Waiters are completed on the executor, never on the apply thread.
  */
 public final class Views {
     private final Waiters byIndex = new Waiters(view -> view.image().logIndex());
@@ -24,29 +24,29 @@ public final class Views {
         this.executor = executor;
     }
 
-    /** The view after the entry applied last. */
+    /** Returns the catalog view after the last applied log entry. */
     public CatalogView current() {
         return current;
     }
 
-    /** Publishes the view after an entry; called by the thread of apply. */
+    /** Publishes the view after a log entry. Called by the apply thread. */
     public void publish(CatalogView view) {
         current = view;
         byIndex.wake(view);
         byRevision.wake(view);
     }
 
-    /** Completes with a view at or above a log index. Cancel it when it is no longer wanted. */
+    /** Returns a future for a view at or above a log index. Callers must cancel the future if they stop waiting. */
     public CompletableFuture<CatalogView> awaitIndex(long logIndex) {
         return byIndex.await(logIndex);
     }
 
-    /** Completes with a view at or above a revision. Cancel it when it is no longer wanted. */
+    /** Returns a future for a view at or above a revision. Callers must cancel the future if they stop waiting. */
     public CompletableFuture<CatalogView> awaitRevision(long revision) {
         return byRevision.await(revision);
     }
 
-    /** Those who wait for one measure of the view to reach a goal, in the order of their goals. */
+    /** The callers that wait for the view to reach a log index or revision, sorted by that target. */
     private final class Waiters {
         private record Waiter(long goal, long number, CompletableFuture<CatalogView> done) {}
 
@@ -69,9 +69,9 @@ public final class Views {
                 waiter = new Waiter(goal, ++lastNumber, new CompletableFuture<>());
                 waiters.add(waiter);
             }
-            // Whoever gives up takes no room any more, whatever the goals of the others.
+            // Remove a cancelled waiter immediately, so that it holds no memory until its target is reached.
             var unused = waiter.done().whenComplete((view, failure) -> forget(waiter));
-            // A view published between the look and the add woke nobody: look again.
+            // Check again, because a view published between the first check and the add did not wake this waiter.
             wake(current);
             return waiter.done();
         }

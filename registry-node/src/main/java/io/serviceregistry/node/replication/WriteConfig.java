@@ -4,16 +4,16 @@ import io.serviceregistry.node.core.model.ClusterSettings;
 import java.time.Duration;
 
 /**
- * How writes become entries.
+ * Settings for batching writes into log entries.
  *
- * @param tick how often duties are looked at, and half of what a pause may add to registry time
- * @param maxEntryBytes the most bytes of commands in an entry; one larger command goes alone
- * @param maxEntryCommands the most commands in an entry
- * @param maxInFlight the most entries proposed and not yet applied
- * @param forwardTimeout how long a forwarded batch may take while its leader leads; a slow leader must not be asked
- *     twice for everything
- * @param retryPause the pause before a command is tried again
- * @param settings the settings this node adopts for the cluster when it leads
+ * @param tick the interval of leader tasks; a process pause adds at most two ticks to registry time
+ * @param maxEntryBytes maximum size of the commands in an entry; a larger command gets an entry of its own
+ * @param maxEntryCommands maximum number of commands in an entry
+ * @param maxInFlight maximum number of entries proposed but not yet applied
+ * @param forwardTimeout timeout of a forwarded batch while the leader is unchanged; long enough that a slow leader does not receive every
+ *     write twice
+ * @param retryPause the delay before a command is retried
+ * @param settings the cluster settings that this node proposes when it becomes the leader
  */
 public record WriteConfig(
         Duration tick,
@@ -25,14 +25,14 @@ public record WriteConfig(
         LaneLimits lanes,
         ClusterSettings settings) {
     /**
-     * How long writes gather behind a round that is not answered yet. A round costs the cluster as much as some tens of writes, and rounds
-     * that overlap take the processors from one another; so they overlap only where a disk or the network is slow.
+     * Maximum time that writes are batched behind an unfinished round. A round costs as much as tens of writes, and overlapping rounds
+     * compete for CPU, so rounds overlap only if a disk or the network is slow.
      */
     static final long GATHER_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** The defaults, with the given tick and settings. */
+    /** Returns the default write configuration with the given tick, queue limits and cluster settings. */
     public static WriteConfig of(Duration tick, LaneLimits lanes, ClusterSettings settings) {
-        // 512 KiB and 4,096 commands keep an entry far below the 1 MB limit; four in flight fill the disk's pipeline.
+        // 512 KiB and 4,096 commands keep an entry far below the 1 MB limit. Four entries in flight keep the disk busy.
         return new WriteConfig(
                 tick, 512 << 10, 4_096, 4, Duration.ofSeconds(5), Duration.ofMillis(20), lanes, settings);
     }

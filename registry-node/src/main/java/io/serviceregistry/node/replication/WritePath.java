@@ -16,17 +16,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write path of a node: lanes, and one thread that empties them into the log when this node leads, and towards the
- * leader when it does not.
+ * The write path of a node: prioritized queues, and one thread that drains them into the log on the leader, or forwards them to the leader
+ * on a follower.
  *
- * <p>A command that did not reach a leader, or whose outcome was lost, is tried again until its budget is used up, if
- * repeating it is harmless. Commands forwarded by other nodes are tried once: their own node decides.
+ * <p>A command that did not reach a leader is retried until its deadline. A command with an unknown outcome is retried only if it is
+ * idempotent. Commands forwarded by other nodes are tried once, because the forwarding node retries them.
  */
 public final class WritePath implements Writes {
-    /** While writes wait: nobody signals that they have gathered for long enough. */
+    /** Polling interval while writes are queued, because nothing signals the end of their batching delay. */
     private static final long LOOK_AGAIN_NANOS = WriteConfig.GATHER_NANOS / 2;
 
-    /** A follower is signalled by a write and by a change of the leader. It polls only as a safety net. */
+    /** Polling interval of an idle follower. Only a safety net, because writes and leader changes wake the thread. */
     private static final long FOLLOWER_SLEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Lanes lanes;
@@ -70,7 +70,7 @@ public final class WritePath implements Writes {
         return submit(lane, command, budget, false);
     }
 
-    /** Takes a command from another node; never completes exceptionally. */
+    /** Submits a command that another node forwarded. The future never completes exceptionally. */
     public CompletableFuture<ForwardedOutcome> submitForwarded(ForwardedCommand forwarded) {
         if (!consensus.isLeaderReady() || !consensus.isTrusted()) {
             return CompletableFuture.completedFuture(new ForwardedOutcome(null, Reason.NOT_LEADER));
@@ -79,27 +79,27 @@ public final class WritePath implements Writes {
                 .handle((result, failure) -> outcome(result, failure));
     }
 
-    /** How many writes wait in a lane. */
+    /** Returns the number of writes in the queue of the given priority. */
     public int depth(Lane lane) {
         return lanes.depth(lane);
     }
 
-    /** How many writes a lane has refused because it was full, since this node began. */
+    /** Returns the number of writes of the given priority rejected by a full queue since this node started. */
     public long shed(Lane lane) {
         return lanes.shed(lane);
     }
 
-    /** How many entries this node has given to the log, as a leader. */
+    /** Returns the number of log entries that this node has proposed as the leader. */
     public long entriesProposed() {
         return proposer.entriesProposed();
     }
 
-    /** How many commands were in these entries. */
+    /** Returns the number of commands that this node has proposed as the leader. */
     public long commandsProposed() {
         return proposer.commandsProposed();
     }
 
-    /** One turn of the thread that proposes. If there is nothing to do, it waits for a signal or for the next duty. */
+    /** Runs one iteration of the proposer thread. If there is no work, blocks until a signal arrives or the next leader task is due. */
     public void turn() throws InterruptedException {
         if (!work()) {
             lanes.awaitSignal(planSleep());
@@ -116,7 +116,7 @@ public final class WritePath implements Writes {
                 : Math.max(tickNanos, FOLLOWER_SLEEP_NANOS);
     }
 
-    /** One turn without waiting; false when there was nothing to do. */
+    /** Runs one iteration of the proposer thread without blocking. Returns false if there was no work. */
     public boolean work() {
         long nowNanos = clock.monotonicNanos();
         if (consensus.role() == ConsensusView.Role.LEADER) {
@@ -127,12 +127,12 @@ public final class WritePath implements Writes {
         return forwarder.turn(nowNanos);
     }
 
-    /** Ends the wait of a turn: there may be another leader to turn to, or to be. Any thread; does not block. */
+    /** Wakes the proposer thread, for example after a leader change. May be called from any thread; does not block. */
     public void wake() {
         lanes.signal();
     }
 
-    /** Refuses new writes from callers; what waits goes on. */
+    /** Rejects new client writes from now on. Writes that are already queued are still processed. */
     public void stop() {
         stopping = true;
         wake();

@@ -6,19 +6,18 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How a use case gets a command into the log, on any node: on the leader through its lanes, elsewhere forwarded.
+ * Submits commands to the replicated log from any node. The leader proposes them, and a follower forwards them to the leader.
  *
- * <p>Thread-safe, never blocks. A command with a request id is tried again by the node itself, with a new leader too, until
- * its budget is used up; apply sees to it that it takes effect once.
+ * <p>Thread-safe, never blocks. A command with a request id is retried until its deadline, also across leader changes, and deduplication
+ * ensures that it takes effect once.
  */
 public interface Writes {
     /**
-     * Submits a command.
+     * Submits a command to the log.
      *
      * @param budget how long the caller will wait
-     * @return completes with what the command came to, rejections included, or exceptionally with a {@link
-     *     NotProposedException} (it is not in the log and never will be) or an {@link IndeterminateOutcomeException}.
-     *     Completes on a thread that may be used for encoding an answer, not for blocking.
+     * @return a future for the result, which may be a rejection. It fails with {@link NotProposedException} if the command will never be in
+     *     the log, or with {@link IndeterminateOutcomeException}. Continuations may encode a response, but must not block
      */
     CompletableFuture<Result> submit(Lane lane, LoggedCommand command, Duration budget);
 }

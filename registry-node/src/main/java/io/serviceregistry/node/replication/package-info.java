@@ -1,6 +1,6 @@
 /**
- * How commands reach the log and how reads wait for it: the ports behind which the Raft library and the network stand,
- * and the logic over them (lanes, proposer, read barrier, published views).
+ * Log replication independent of the Raft library: the interfaces to Raft and to other nodes, applying entries, and publishing views. The
+ * write path and linearizable reads are in the subpackages.
  */
 @NullMarked
 package io.serviceregistry.node.replication;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** Goes through the events of one step, a part at a time; a small change is one part. Used by one thread at a time. */
+/** Splits the events of one batch of revisions into watch messages of bounded size. Not thread-safe. */
 final class ChangeCursor {
     private final long fromRevision;
     private final ChangeReader.Step step;
@@ -17,7 +17,7 @@ final class ChangeCursor {
         this.limits = limits;
     }
 
-    /** The next part; the last one does not continue. */
+    /** Returns the next message of the batch. Only the last one has {@code continues} set to false. */
     Changes next() {
         Iterator<WatchEvent> events = step.events();
         List<WatchEvent> part = new ArrayList<>();

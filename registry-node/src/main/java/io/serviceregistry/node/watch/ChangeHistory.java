@@ -7,24 +7,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The changes that are kept for watches, read from the newest back. Thread-safe. */
+/** Read-only access to the recent changes that are retained for watches. Thread-safe. */
 public final class ChangeHistory {
-    /** How many revisions are taken out of the log at a time: whoever appends to it waits meanwhile. */
+    /** Number of revisions read from the change log at a time. Appends are blocked during each read. */
     private static final int STEP = 256;
 
     /**
-     * One change of an instance.
+     * One past change of an instance.
      *
-     * @param index its place among the changes of its revision
+     * @param index the position of the change within its revision
      */
     public record Past(long revision, int index, long timeMillis, Change change) {}
 
     /**
-     * Some changes, the newest first.
+     * A page of changes, newest first.
      *
-     * @param oldestRevision the oldest that is kept
-     * @param newestRevision the newest that there was
-     * @param mayHaveMore false when none of those that are kept was left out
+     * @param oldestRevision the oldest retained revision
+     * @param newestRevision the latest revision when the page was read
+     * @param mayHaveMore false if no further retained change matches
      */
     public record Page(List<Past> changes, long oldestRevision, long newestRevision, boolean mayHaveMore) {}
 
@@ -34,16 +34,19 @@ public final class ChangeHistory {
         this.log = log;
     }
 
-    /** The steps between two revisions, in order: fewer while the last are still on their way here, empty when the first is not kept any more. */
+    /**
+     * Returns the change sets after {@code afterRevision} up to {@code toRevision}, in order, or empty if the first is no longer retained.
+     * The newest ones are missing if they have not been appended yet.
+     */
     public Optional<List<ChangeSet>> findBetween(long afterRevision, long toRevision) {
         return log.from(afterRevision + 1, (int) Math.min(Integer.MAX_VALUE, toRevision - afterRevision));
     }
 
     /**
-     * At most so many changes that are wanted, from the newest back.
+     * Returns up to {@code limit} matching changes, newest first.
      *
-     * @param revision begins there, at the latest
-     * @param index of that revision, only those before this place
+     * @param revision the newest revision to include
+     * @param index the exclusive upper bound on positions within that revision
      */
     public Page before(long revision, int index, Predicate<Past> wanted, int limit) {
         List<Past> found = new ArrayList<>();
@@ -51,7 +54,7 @@ public final class ChangeHistory {
         long next = Math.min(revision, newest);
         while (next >= log.first()) {
             long from = Math.max(log.first(), next - STEP + 1);
-            // Empty when the log has just dropped the first of them: then fewer are looked at.
+            // Empty if the oldest of these revisions was just evicted; the next iteration then reads a shorter range.
             List<ChangeSet> sets = log.from(from, (int) (next - from + 1)).orElse(List.of());
             for (int i = sets.size() - 1; i >= 0; i--) {
                 ChangeSet set = sets.get(i);

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last change sets, without a gap: as many as fit into a number of changes and of bytes, and the newest in any case.
+ * A ring buffer of the latest consecutive change sets, bounded by number of changes and by bytes. The newest change set is always retained.
  *
  * <p>Thread-safe; one thread appends.
  */
@@ -17,7 +17,7 @@ final class ChangeLog {
 
     private final int maxChanges;
     private final long maxBytes;
-    /** By revision, modulo its length, which is a power of two. */
+    /** Change sets indexed by revision modulo the array length, which is a power of two. */
     private @Nullable Kept[] ring = new @Nullable Kept[1 << 8];
 
     private long last;
@@ -25,13 +25,13 @@ final class ChangeLog {
     private long changes;
     private long bytes;
 
-    /** Empty, and at the revision of an empty registry. */
+    /** Creates an empty change log at revision 0. */
     ChangeLog(int maxChanges, long maxBytes) {
         this.maxChanges = maxChanges;
         this.maxBytes = maxBytes;
     }
 
-    /** Adds the changes of the revision after the {@linkplain #last last}. */
+    /** Appends the change set of the revision after {@link #last}, and evicts the oldest ones beyond the limits. */
     synchronized void append(ChangeSet next) {
         if (next.revision() != last + 1) {
             throw new IllegalArgumentException("revision " + next.revision() + " (expected: " + (last + 1) + ')');
@@ -50,7 +50,7 @@ final class ChangeLog {
         }
     }
 
-    /** Forgets everything, and goes on after a revision. */
+    /** Discards all change sets. The next one appended must directly follow {@code revision}. */
     synchronized void reset(long revision) {
         while (count > 0) {
             dropOldest();
@@ -58,17 +58,17 @@ final class ChangeLog {
         last = revision;
     }
 
-    /** The revision of the newest change set, or the one that the next follows. */
+    /** Returns the revision of the newest change set or, if the log is empty, the revision of the last reset. */
     synchronized long last() {
         return last;
     }
 
-    /** The oldest revision that is kept; the one to come when none is. */
+    /** Returns the oldest retained revision or, if the log is empty, the next revision to be appended. */
     synchronized long first() {
         return last - count + 1;
     }
 
-    /** At most so many change sets from a revision on, in order; empty when that one is not kept any more. */
+    /** Returns up to {@code limit} change sets starting at {@code revision}, or empty if that revision is no longer retained. */
     synchronized Optional<List<ChangeSet>> from(long revision, int limit) {
         if (revision < first()) {
             return Optional.empty();
@@ -107,7 +107,7 @@ final class ChangeLog {
         return (int) (revision & (ring.length - 1));
     }
 
-    /** A change of rights changes no instance, and takes a place all the same. */
+    /** Returns the number of changes to count against the limit. A permission change affects no instance, but counts as one. */
     private static int size(ChangeSet set) {
         return Math.max(1, set.changes().size());
     }

@@ -14,24 +14,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the change log for one filter, a step at a time. A step ends at the end of a revision: whoever applies it whole has the
- * state of that revision.
+ * Reads the change log through one watch filter, in batches. A batch consists of whole revisions, so a watcher that applies all of it has
+ * the state of its last revision.
  *
- * <p>A reader that is little behind gets every change; one that is far behind gets what many changes come to, which is never
- * more than one event an instance. Used by one thread at a time.
+ * <p>A watcher that is slightly behind receives every change. One that is far behind receives coalesced changes, at most one event per
+ * instance and batch. Not thread-safe.
  */
 final class ChangeReader {
-    /** Read at a time when many are put together. */
+    /** Number of revisions read from the change log at a time when coalescing. */
     private static final int BLOCK = 256;
 
     private final ChangeLog log;
     private final WatchFilter filter;
     private final StepLimits limits;
 
-    /** What changed from one state to a later one; no events when nothing that matches did. */
+    /** The watch events that lead from one revision to {@code toRevision}. Has no events if no matching instance changed. */
     record Step(long toRevision, boolean coalesced, Iterator<WatchEvent> events) {}
 
-    /** The first and the last of several changes of one instance. */
+    /** The net effect of several changes to one instance: its state before the first and after the last. */
     private record Net(
             @Nullable InstanceView before, @Nullable InstanceView after, long revision, ChangeReason reason) {}
 
@@ -41,7 +41,7 @@ final class ChangeReader {
         this.limits = limits;
     }
 
-    /** The step from the state before a revision; nothing when that revision is not kept any more. */
+    /** Returns the batch that starts at {@code revision}, or empty if that revision is no longer retained. */
     Optional<Step> next(long revision) {
         return log.last() - revision >= limits.coalesceBeyond() ? coalesced(revision) : each(revision);
     }
@@ -78,8 +78,8 @@ final class ChangeReader {
     }
 
     /**
-     * A large revision is a step of its own, whose events are made as they are sent. One override may change 100,000 instances: a list of
-     * these events would be megabytes for each reader who stops within it, while the change set is shared by all.
+     * Returns one large revision as its own batch, with lazily created events. A status override may change 100,000 instances, and a list
+     * of those events would take megabytes per slow watcher, whereas the change set is shared.
      */
     private Step alone(ChangeSet set) {
         return new Step(
@@ -129,7 +129,7 @@ final class ChangeReader {
         return new Step(to, true, events.iterator());
     }
 
-    /** Adds a change set; the bytes of what came to it. */
+    /** Merges a change set into {@code nets}, and returns the estimated bytes of the newly added instances. */
     private long add(ChangeSet set, Map<InstanceKey, Net> nets) {
         long bytes = 0;
         for (Change change : set.changes()) {
@@ -139,7 +139,7 @@ final class ChangeReader {
             Net former = nets.get(change.key());
             InstanceView before = former == null ? change.before() : former.before();
             if (former == null && !filter.matches(before) && !filter.matches(change.after())) {
-                continue; // and if it matches later, that change has the same before
+                continue; // a later matching change also starts from a non-matching state
             }
             nets.put(change.key(), new Net(before, change.after(), set.revision(), change.reason()));
             bytes += former == null ? InstanceSize.of(change.after()) : 0;

@@ -17,13 +17,15 @@ public final class FairShare<T> {
     private final Map<String, Set<T>> byCaller = new LinkedHashMap<>();
     private int size;
 
-    /** {@code onDisplaced} ends an entry that has lost its slot; it is called without the lock. */
+    /**
+     * @param onDisplaced cancels an entry that has lost its slot; called without holding the lock
+     */
     public FairShare(int max, Consumer<T> onDisplaced) {
         this.max = max;
         this.onDisplaced = onDisplaced;
     }
 
-    /** Returns false if no slot is free and the caller has its share already. */
+    /** Acquires a slot for an entry. Returns false if no slot is free and the caller already has its fair share. */
     public boolean tryAdd(String caller, T entry) {
         T displaced = null;
         synchronized (this) {

@@ -8,17 +8,17 @@ import io.serviceregistry.node.core.model.Probe;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What an instance takes, roughly: to bound what is kept and what is sent at once, without encoding it. */
+/** Estimates the size of instances without encoding them, to bound the change log and the size of watch messages. */
 final class InstanceSize {
-    /** Keys, numbers and objects. */
+    /** Fixed overhead of an instance: its key, numeric fields and object headers. */
     private static final int FIXED_BYTES = 300;
 
-    /** The numbers of a probe, with as many statuses as it may have. */
+    /** Size of the numeric fields of a probe, with the maximum number of expected status codes. */
     private static final int PROBE_BYTES = 100;
 
     private InstanceSize() {}
 
-    /** An estimate for a content that is about to be encoded. */
+    /** Returns the estimated encoded size of a watch message, in bytes. */
     static long of(WatchContent content, WatchFilter filter) {
         if (content instanceof WatchContent.Snapshot snapshot) {
             return snapshot.instances().stream().mapToLong(InstanceSize::of).sum();
@@ -31,12 +31,12 @@ final class InstanceSize {
                 : 0;
     }
 
-    /** An event without an instance still has its key. */
+    /** Returns the estimated size of an event in bytes. An event without an instance still carries the key. */
     static int ofEvent(WatchEvent event) {
         return Math.max(FIXED_BYTES, of(event.instance()));
     }
 
-    /** The characters of its texts, and what surrounds them. */
+    /** Returns the estimated size of an instance in bytes: the length of its strings plus a fixed overhead. */
     static int of(@Nullable InstanceView view) {
         if (view == null) {
             return 0;
@@ -56,7 +56,7 @@ final class InstanceSize {
         for (Check check : spec.checks()) {
             bytes += check.name().length() + check.output().length();
             if (check.probe() != null) {
-                // Watchers get a word for each value, which may be the longer.
+                // Watchers receive a placeholder for each header value, which may be longer than the value.
                 bytes += PROBE_BYTES
                         + check.probe().characters()
                         + check.probe().headers().size() * Probe.HIDDEN.length();

@@ -1,32 +1,32 @@
 package io.serviceregistry.node.watch;
 
-/** The first revision that a subscription must look at, if any. Thread-safe. */
+/** The earliest revision, if any, that a subscription has yet to read from the change log. Thread-safe. */
 final class PendingRevision {
     private static final long NONE = Long.MAX_VALUE;
 
     private long first = NONE;
 
-    /** That one, or an earlier one that is marked already. */
+    /** Marks a revision as pending, unless an earlier one already is. */
     synchronized void mark(long revision) {
         first = Math.min(first, revision);
     }
 
-    /** True while a revision is marked. */
+    /** Returns true if a revision is pending. */
     synchronized boolean isMarked() {
         return first != NONE;
     }
 
-    /** True when the first one marked is before a revision. */
+    /** Returns true if a revision earlier than {@code revision} is pending. */
     synchronized boolean isBefore(long revision) {
         return first < revision;
     }
 
-    /** How many revisions there are from the first one marked to a last one; 0 while none is marked. */
+    /** Returns the number of revisions from the pending one through {@code last}, or 0 if none is pending. */
     synchronized long countTo(long last) {
         return first == NONE ? 0 : Math.max(0, last - first + 1);
     }
 
-    /** The one marked first; from here on none is. To be called only while one is marked. */
+    /** Returns and clears the pending revision. Call only while one is pending. */
     synchronized long take() {
         long taken = first;
         first = NONE;

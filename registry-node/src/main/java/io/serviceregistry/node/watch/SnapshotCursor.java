@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 
-/** Goes through all that a filter keeps of a view, a part at a time. Used by one thread at a time. */
+/** Iterates over the instances of a view that match a watch filter, in chunks of bounded size. Not thread-safe. */
 final class SnapshotCursor {
     private static final int SERVICES_AT_ONCE = 100;
 
@@ -31,7 +31,7 @@ final class SnapshotCursor {
         return view;
     }
 
-    /** The next part; empty when there is none. */
+    /** Returns the next chunk of matching instances, or an empty list at the end of the snapshot. */
     List<InstanceView> next() {
         List<InstanceView> part = new ArrayList<>();
         long bytes = 0;
@@ -45,7 +45,7 @@ final class SnapshotCursor {
         return part;
     }
 
-    /** True when there is another instance, which may not match. */
+    /** Advances to the next non-empty service if needed. Returns true if another instance remains, whether or not it matches. */
     private boolean advance() {
         while (!instances.hasNext()) {
             if (!services.hasNext()) {

@@ -1,34 +1,39 @@
 package io.serviceregistry.node.watch;
 
 /**
- * How much a watch sends at once.
+ * Size limits for the batches and messages of a watch.
  *
- * @param coalesceBeyond a reader that is behind by so many revisions is told what they come to
- * @param maxEvents of one content; a revision has as many as it has, in several
- * @param maxBytes of the changes of one step, roughly; a step is sent in {@linkplain #partBytes parts}
+ * @param coalesceBeyond the lag, in revisions, from which a watcher receives coalesced changes
+ * @param maxEvents maximum number of events per message; a larger revision is split across messages
+ * @param maxBytes approximate maximum size of a batch, which is sent in {@linkplain #partBytes smaller messages}
  */
 public record StepLimits(int coalesceBeyond, int maxEvents, long maxBytes) {
     /**
-     * A thousand revisions are a fraction of a second at the highest rates measured: whoever is further behind is slow. A step
-     * is larger than a part because a reader makes a new state for each step, and because only the changes of one step are coalesced.
+     * Default limits. A thousand revisions take a fraction of a second at peak throughput, so a watcher further behind is slow. A batch is
+     * larger than a message because the client rebuilds its state once per batch, and because changes are coalesced only within a batch.
      */
     static final StepLimits DEFAULT = new StepLimits(1_000, 500, 256 << 10);
 
-    /** A slow reader holds its last part in the response budget. Small parts let thousands of them fit. */
+    /**
+     * Maximum size of a watch message. A slow watcher pins its last message in the response memory pool, and small messages let thousands
+     * fit.
+     */
     private static final int MAX_PART_BYTES = 8 << 10;
 
-    /** A slow reader also holds the events of its step, about 50 bytes each. This bounds their sum over all watches. */
+    /**
+     * Maximum number of buffered events across all watches. A slow watcher retains the events of its current batch, at about 50 bytes each.
+     */
     private static final int MAX_EVENTS_OF_ALL = 250_000;
 
     private static final int MIN_EVENTS = 25;
 
-    /** These limits, with smaller steps if very many watches are open. */
+    /** Returns these limits, with smaller batches if very many watches are open. */
     StepLimits sharedBy(int watches) {
         int share = Math.max(MIN_EVENTS, MAX_EVENTS_OF_ALL / Math.max(1, watches));
         return share < maxEvents ? new StepLimits(coalesceBeyond, share, maxBytes) : this;
     }
 
-    /** Of one content, roughly, and exceeded by one instance at most. */
+    /** Returns the approximate maximum size of one watch message, which may be exceeded by at most one instance. */
     long partBytes() {
         return Math.min(maxBytes, MAX_PART_BYTES);
     }

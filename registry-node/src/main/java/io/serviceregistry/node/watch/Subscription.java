@@ -19,23 +19,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One watch: where its reader is, and what to send next.
+ * The server side of one watch: tracks the watcher's position and sends its next messages.
  *
- * <p>It runs when it is woken and its reader can take more, one run at a time, on a thread of a pool. It holds no events but those
- * of the step under way: what its reader has not taken stays in the change log, and when the log lets go of it, the
- * watch ends.
+ * <p>It runs on a pool thread, one run at a time, when it is woken and the watcher is ready. It buffers only the events of the current
+ * batch. Unsent changes stay in the change log; if they are evicted, the watcher is resynced, or the watch is closed if the watcher is not
+ * reading.
  *
  * <p>Thread-safe.
  */
 public final class Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
 
-    /** Then others have their turn. */
+    /** Maximum number of steps in one run, after which the pool thread is yielded to other subscriptions. */
     private static final int SENDS_IN_A_ROW = 16;
 
     /**
-     * A reader that takes nothing for so many seconds, while something waits for it, is given up: what it is to be sent may hold
-     * on to an old state of everything.
+     * Seconds after which a watch is closed if its watcher reads nothing while messages are pending. Pending messages may pin an old copy
+     * of the whole state.
      */
     static final int STALLED_TICKS = 60;
 
@@ -52,34 +52,34 @@ public final class Subscription {
     private final Consumer<Subscription> onEnd;
     private final AtomicInteger wakes = new AtomicInteger();
     private final PendingRevision pending = new PendingRevision();
-    /** A revision up to which nothing was pending when it was set; sent when that is so still. */
+    /** The revision of the next bookmark message, which is sent only if no change is pending by then. */
     private volatile long bookmark = NO_BOOKMARK;
 
-    /** Ticks since something was sent. */
+    /** Seconds since the last message was sent. */
     private final AtomicInteger silentTicks = new AtomicInteger();
 
     private volatile @Nullable Replacement replacement;
     private volatile @Nullable RuntimeException ending;
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    // Of the run under way:
+    // This field and the following ones are confined to the current run.
     private long position;
     private @Nullable SnapshotCursor snapshot;
     private @Nullable ChangeCursor changes;
 
-    /** A content that waits for memory. It is sent before anything else. */
+    /** A message that is waiting for response memory. It is sent before any other message. */
     private @Nullable WatchContent unsent;
 
-    /** A state that takes the place of what the reader has. */
+    /** A snapshot that is to replace the watcher's state, and the reason for the resync. */
     private record Replacement(CatalogView view, Resync.Reason reason) {}
 
     /**
-     * A watch that sends nothing before it is woken.
+     * Creates a subscription that sends nothing until it is woken.
      *
-     * @param position the revision of the state that its reader has; with a snapshot, that of the snapshot
-     * @param snapshot what the reader is to be sent first; null when it has a state
-     * @param current the newest state
-     * @param onEnd called once
+     * @param position the revision of the watcher's state, or of {@code snapshot} if there is one
+     * @param snapshot the initial snapshot to send, or null if the watcher resumes
+     * @param current supplies the latest view
+     * @param onEnd called once, when the watch is closed or cancelled
      */
     Subscription(
             WatchFilter filter,
@@ -110,42 +110,48 @@ public final class Subscription {
         return filter;
     }
 
-    /** Something that matches may have changed at a revision that is in the log. */
+    /** Notifies the subscription that a revision in the change log may contain matching changes. */
     void changed(long revision) {
         pending.mark(revision);
         wake();
     }
 
-    /** Nothing is in the log beyond this revision yet, and of what is, all that may matter was {@link #changed told}. */
+    /**
+     * Requests a bookmark at the latest revision of the change log. All relevant revisions up to it must have been passed to
+     * {@link #changed}.
+     */
     void bookmark(long revision) {
         bookmark = revision;
         wake();
     }
 
-    /** What the reader has is replaced by a state that no changes lead to. */
+    /** Requests a resync: the watcher's state is replaced by a snapshot of {@code view}. */
     void replace(CatalogView view, Resync.Reason reason) {
         replacement = new Replacement(view, reason);
         wake();
     }
 
-    /** Called once a second: the log has let go of revisions before this one. A reader that is lost or stalled is given up. */
+    /**
+     * Wakes the subscription if it may have stalled, or if its pending changes precede {@code firstRevision}, the oldest retained revision.
+     * Called once a second.
+     */
     void tick(long firstRevision) {
         if (silentTicks.incrementAndGet() >= STALLED_TICKS || pending.isBefore(firstRevision)) {
             wake();
         }
     }
 
-    /** By how many revisions its reader is behind the last one, from the first that may matter to it on. */
+    /** Returns the watcher's lag in revisions, counted from the first pending revision that may match. */
     long lag(long lastRevision) {
         return pending.countTo(lastRevision);
     }
 
-    /** Ends the watch if its reader may not have it any more. */
+    /** Closes the watch if the watcher is no longer authorized. */
     void review() {
         permit.findEnd(current.get()).ifPresent(this::end);
     }
 
-    /** Ends the watch. */
+    /** Closes the watch asynchronously, and reports {@code cause} to the watcher. */
     void end(RuntimeException cause) {
         ending = cause;
         wake();
@@ -155,14 +161,14 @@ public final class Subscription {
         return ended.get();
     }
 
-    /** Its reader is gone; nothing is sent any more. */
+    /** Cancels the watch because the watcher has disconnected. Nothing more is sent. */
     public void cancel() {
         if (ended.compareAndSet(false, true)) {
             onEnd.accept(this);
         }
     }
 
-    /** Looks whether there is something to send; to be called when the reader can take more. Never blocks. */
+    /** Schedules a run that sends any pending messages. Must be called when the watcher becomes ready again. Never blocks. */
     public void wake() {
         if (!ended.get() && wakes.getAndIncrement() == 0) {
             executor.execute(this::run);
@@ -180,7 +186,7 @@ public final class Subscription {
         } while (!wakes.compareAndSet(seen, 0));
     }
 
-    /** True when there is more to do at once. */
+    /** Runs a bounded number of steps, and returns true if more work may remain. */
     private boolean runOnce() {
         try {
             for (int i = 0; i < SENDS_IN_A_ROW; i++) {
@@ -196,7 +202,7 @@ public final class Subscription {
         }
     }
 
-    /** Sends one content, if there is one and the reader can take it; false when there is nothing to do. */
+    /** Sends at most one message, if the watcher is ready. Returns false if no further progress is possible for now. */
     private boolean step() {
         RuntimeException cause = ending;
         if (cause != null) {
@@ -214,7 +220,7 @@ public final class Subscription {
                 finish(tooSlow());
                 return false;
             }
-            // It takes what it is given: it was this node that was busy.
+            // The watcher is reading, so the lag is this node's fault: resync instead of closing the watch.
             restart(new Replacement(current.get(), Resync.Reason.HISTORY_GONE));
             return true;
         }
@@ -230,7 +236,7 @@ public final class Subscription {
             if (next.reason() == Resync.Reason.OTHER_CLUSTER
                     || next.view().image().revision() > position) {
                 restart(next);
-            } // else it has gone on from a newer state already
+            } // otherwise the watcher already has a newer state
             return true;
         }
         SnapshotCursor cursor = snapshot;
@@ -257,7 +263,7 @@ public final class Subscription {
     }
 
     private void send(WatchContent content) {
-        // By a state that is at least as new as the content: nothing from after a revocation gets out.
+        // Authorize against a state at least as new as the message, so that nothing leaks after a revocation.
         Optional<RuntimeException> end = permit.findEnd(current.get());
         if (end.isPresent()) {
             finish(end.get());
@@ -293,11 +299,11 @@ public final class Subscription {
     private boolean sendChanges() {
         long from = Math.max(pending.take(), position + 1);
         if (from > log.last()) {
-            return true; // it was sent together with an earlier one
+            return true; // already sent in an earlier batch
         }
         Optional<ChangeReader.Step> found = new ChangeReader(log, filter, limits.get()).next(from);
         if (found.isEmpty()) {
-            pending.mark(from); // let go of in this very moment
+            pending.mark(from); // the revision was just evicted from the change log
             return true;
         }
         ChangeReader.Step step = found.get();
@@ -318,7 +324,7 @@ public final class Subscription {
             return false;
         }
         bookmark = NO_BOOKMARK;
-        // Asked again: what came after the bookmark was set may be before it.
+        // Check again: a revision at or before the bookmark may have become pending meanwhile.
         if (pending.isMarked()) {
             return true;
         }
@@ -329,8 +335,8 @@ public final class Subscription {
 
     private void finish(RuntimeException cause) {
         if (ended.compareAndSet(false, true)) {
-            onEnd.accept(this); // first: its place is free whatever becomes of the last word
-            // The call of a reader that is stalled lives on, and must hold on to no old state.
+            onEnd.accept(this); // release the slot first, in case notifying the watcher fails
+            // The call of a stalled watcher stays alive, and must not pin old state in memory.
             snapshot = null;
             changes = null;
             unsent = null;

@@ -9,11 +9,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The subscriptions there are, by what they are about, each in the order in which they came: so that a simulation that is told a
- * seed tells the same story again. Used by one thread at a time.
+ * The open subscriptions, indexed by service and namespace. Iterates in insertion order, so that simulations are reproducible from a seed.
+ * Not thread-safe.
  */
 final class Subscriptions {
-    /** One of them has its turn in a second: a quiet watch hears every so many seconds. */
+    /**
+     * Number of groups of subscriptions. One group gets a bookmark each second, so this is the bookmark interval of an idle watch in
+     * seconds.
+     */
     static final int TURNS = 5;
 
     private final List<Set<Subscription>> turns = new ArrayList<>();
@@ -59,19 +62,18 @@ final class Subscriptions {
         }
     }
 
-    /** All of them. */
     List<Subscription> all() {
         return turns.stream().flatMap(Set::stream).toList();
     }
 
-    /** Those of a service, and those of its whole namespace. */
+    /** Returns the subscriptions to a service, including those to its whole namespace. */
     List<Subscription> of(ServiceKey service) {
         List<Subscription> found = new ArrayList<>(byService.getOrDefault(service, Set.of()));
         found.addAll(byNamespace.getOrDefault(service.namespace(), Set.of()));
         return found;
     }
 
-    /** The size of {@link #of}, in constant time. */
+    /** Returns the number of subscriptions that {@link #of} would return, in constant time. */
     int countOf(ServiceKey service) {
         return byService.getOrDefault(service, Set.of()).size()
                 + byNamespace.getOrDefault(service.namespace(), Set.of()).size();
@@ -81,7 +83,7 @@ final class Subscriptions {
         return byService.isEmpty() && byNamespace.isEmpty();
     }
 
-    /** Those whose turn it is. */
+    /** Returns the next group of subscriptions that is due for a bookmark, in round-robin order. */
     List<Subscription> nextTurn() {
         turn = (turn + 1) % TURNS;
         return List.copyOf(turns.get(turn));

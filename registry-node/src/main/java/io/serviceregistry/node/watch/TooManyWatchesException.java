@@ -1,6 +1,6 @@
 package io.serviceregistry.node.watch;
 
-/** This node has as many watches open as it may. Another one may take it. */
+/** Thrown if this node has reached its limit of open watches. Another node may accept the watch. */
 public final class TooManyWatchesException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class TooManyWatchesException extends RuntimeException {
         this.limit = limit;
     }
 
-    /** How many may be open. */
+    /** Returns the maximum number of open watches on this node. */
     public int limit() {
         return limit;
     }

@@ -4,37 +4,37 @@ import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.List;
 
-/** What a watch sends. */
+/** A message that a watch sends to its watcher. */
 public sealed interface WatchContent {
-    /** A part of all that matches in the state that {@link Synced} names; in the order of the keys. */
+    /** One chunk of a snapshot: matching instances in key order, from the state that the following {@link Synced} identifies. */
     record Snapshot(List<InstanceView> instances) implements WatchContent {}
 
-    /** The snapshot is complete. Nothing else is there but what it held. */
+    /** Marks the end of a snapshot. The preceding chunks contain all matching instances. */
     record Synced(CatalogView view) implements WatchContent {}
 
     /**
-     * All that changed from one state to another.
+     * The matching changes between two revisions.
      *
-     * @param fromRevision a state of which the reader has all that matches
-     * @param toRevision the state that it has after this
-     * @param coalesced false: every change, in order. True: what they come to, one event an instance
-     * @param continues true when the events of {@code toRevision} go on in the next one; they count together
+     * @param fromRevision a revision for which the watcher has all matching instances
+     * @param toRevision the watcher's revision after it applies the events
+     * @param coalesced true if there is one net event per instance, false if every change is listed in order
+     * @param continues true if the batch continues in the next message; the watcher must apply its messages together
      */
     record Changes(long fromRevision, long toRevision, boolean coalesced, boolean continues, List<WatchEvent> events)
             implements WatchContent {}
 
-    /** Nothing that matches has changed up to a revision that was not told. */
+    /** A progress notification: no matching instance has changed between the previous message and {@code revision}. */
     record Bookmark(long revision) implements WatchContent {}
 
-    /** What the reader has cannot be brought up to date by changes: a snapshot follows, and takes its place. */
+    /** Announces a snapshot that replaces the watcher's state, because that state cannot be updated incrementally. */
     record Resync(Reason reason) implements WatchContent {
-        /** Why. */
+        /** The reason why a watcher must be resynced. */
         public enum Reason {
-            /** The changes since the reader's revision are not kept any more. */
+            /** The changes after the watcher's revision are no longer retained. */
             HISTORY_GONE,
-            /** This node took over the state of another one, and has not seen the changes in between. */
+            /** This node installed a snapshot from another node, and so lacks the intermediate changes. */
             STATE_REPLACED,
-            /** The reader's revision is of another cluster. */
+            /** The watcher's revision belongs to a different cluster. */
             OTHER_CLUSTER
         }
     }

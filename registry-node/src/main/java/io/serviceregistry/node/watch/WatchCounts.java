@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the watches of a node have come to since it began. Thread-safe. */
+/** Counters of watch activity since this node started. Thread-safe. */
 public final class WatchCounts {
     private final LongAdder sent = new LongAdder();
     private final LongAdder cut = new LongAdder();
@@ -30,17 +30,17 @@ public final class WatchCounts {
         counted(reason).increment();
     }
 
-    /** Responses sent: parts of snapshots, changes, bookmarks and whatever else there is to send. */
+    /** Returns the number of watch messages sent, of any type. */
     public long sent() {
         return sent.sum();
     }
 
-    /** Watches ended because their reader took too little. */
+    /** Returns the number of watches closed because the watcher was too slow. */
     public long cut() {
         return cut.sum();
     }
 
-    /** How often a reader was given a snapshot in place of what it had. */
+    /** Returns the number of times that a watcher was resynced with a snapshot for the given reason. */
     public long resyncs(Resync.Reason reason) {
         return counted(reason).sum();
     }

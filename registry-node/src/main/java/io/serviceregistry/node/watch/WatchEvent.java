@@ -8,11 +8,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance and what a change made of it, as a watch with its filter sees it.
+ * A change of one instance, as seen through the filter of a watch.
  *
- * @param revision of the change; of the last one, when several are told as one
- * @param instance as it is after the change; null when it is gone, or does not match any more
- * @param previousStatus before the change; null when it was not there
+ * @param revision the revision of the change, or of the last change if several are coalesced
+ * @param instance the instance after the change, or null if it was removed or no longer matches
+ * @param previousStatus the status before the change, or null if the instance did not exist
  */
 public record WatchEvent(
         Kind kind,
@@ -21,17 +21,17 @@ public record WatchEvent(
         @Nullable InstanceView instance,
         @Nullable EffectiveStatus previousStatus,
         ChangeReason reason) {
-    /** What it means for who keeps a list of what matches. */
+    /** The effect of a change on the set of instances that match a watch filter. */
     public enum Kind {
-        /** It matches, and did not before. */
+        /** The instance matches the filter now, but did not before. */
         JOINED,
-        /** It matched before, and does. */
+        /** The instance matches the filter both before and after the change. */
         CHANGED,
-        /** It matched before, and does not: it is gone, or it changed. */
+        /** The instance no longer matches the filter, because it was removed or changed. */
         LEFT
     }
 
-    /** What an instance before and after means behind a filter; nothing when it matches neither before nor after. */
+    /** Returns the event for a change of an instance, or empty if the instance matches the filter neither before nor after. */
     static Optional<WatchEvent> of(
             WatchFilter filter,
             long revision,

@@ -7,18 +7,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which instances a watch is about.
+ * Selects the instances that a watch covers.
  *
- * @param services the services, or none for all of the namespace
- * @param keeps which of their instances; asked of an instance before and after each change, so it must depend on nothing else
+ * @param services the watched services, or empty for the whole namespace
+ * @param keeps selects among their instances; evaluated before and after each change, so it must depend only on the instance
  */
 public record WatchFilter(String namespace, SortedSet<String> services, Predicate<InstanceView> keeps) {
-    /** True when instances of the service may match. */
+    /** Returns true if the watch includes the given service. */
     boolean covers(ServiceKey service) {
         return service.namespace().equals(namespace) && (services.isEmpty() || services.contains(service.service()));
     }
 
-    /** True when an instance of a service that is covered is there and matches. */
+    /** Returns true if the instance is non-null and satisfies the predicate. Assumes that its service is covered. */
     boolean matches(@Nullable InstanceView instance) {
         return instance != null && keeps.test(instance);
     }

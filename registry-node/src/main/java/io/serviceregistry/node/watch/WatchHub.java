@@ -15,17 +15,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All watches of a node. It hears of every change set in the order of the revisions, keeps it, and wakes the subscriptions whose
- * services it touches.
+ * Manages all watches of a node. Receives every change set in revision order, appends it to the change log, and wakes the subscriptions of
+ * the affected services.
  *
- * <p>Who watches what, and what is appended, is the business of one thread, so that a watch that begins misses nothing and hears of
- * nothing twice. That thread only marks and wakes; the subscriptions run on the threads of a pool. While that thread
- * is idle, a small change with few watchers is marked by the thread that reports it, which saves a hand-off.
+ * <p>One thread registers subscriptions and appends changes, so a new watch neither misses nor repeats an event. That thread only marks and
+ * wakes subscriptions, which run on a pool. While it is idle, a small change with few watchers is handled on the calling thread, which
+ * saves a hand-off.
  *
- * <p>Thread-safe; nothing blocks.
+ * <p>Thread-safe, never blocks.
  */
 public final class WatchHub {
-    /** The most changes and subscriptions, together, that the thread of apply marks itself. */
+    /** Maximum number of changes plus affected subscriptions that the apply thread handles inline. */
     static final int MAX_INLINE_MARKS = 32;
 
     private final ChangeLog log;
@@ -36,10 +36,10 @@ public final class WatchHub {
     private final FairShare<Subscription> open;
     private final Subscriptions subscriptions = new Subscriptions();
     private final WatchCounts counts = new WatchCounts();
-    /** Held by the thread that marks. */
+    /** Held while changes are appended or the subscriptions are accessed. */
     private final Lock marking = new ReentrantLock();
 
-    /** Tasks of {@link #thread} that are queued or running. A change must not overtake them. */
+    /** Number of queued or running tasks of {@link #thread}. An inline change must not overtake them. */
     private final AtomicInteger tasks = new AtomicInteger();
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -48,9 +48,9 @@ public final class WatchHub {
     private @Nullable RuntimeException ended;
 
     /**
-     * A hub without watches.
+     * Creates a hub with no watches.
      *
-     * @param current the newest state, at least as new as what {@link #changed} was told
+     * @param current supplies the latest view, at least as new as the changes passed to {@link #changed}
      * @param thread runs one task at a time, in order
      * @param pool runs the subscriptions
      */
@@ -64,7 +64,7 @@ public final class WatchHub {
                 limits.maxWatches(), displaced -> displaced.end(new TooManyWatchesException(limits.maxWatches())));
     }
 
-    /** Commands changed the catalog, in this order, and the state with it is published. */
+    /** Delivers catalog changes to the watches. Must be called in revision order, after the view with these changes is published. */
     public void changed(List<ChangeSet> changes) {
         if (!tryMarkInline(changes)) {
             enqueue(() -> {
@@ -132,7 +132,7 @@ public final class WatchHub {
         if (subscriptions.isEmpty()) {
             return;
         }
-        // By service: one command may change thousands of instances of the same.
+        // Mark each service once, because one command may change thousands of its instances.
         changes.changes().stream()
                 .map(change -> change.key().service())
                 .distinct()
@@ -140,7 +140,7 @@ public final class WatchHub {
                 .forEach(each -> each.changed(changes.revision()));
     }
 
-    /** The state was replaced by one of another node, or was read from the disk: what led to it is not known. */
+    /** Clears the change log and resyncs all watches, after the state was restored from a local or received snapshot. */
     public void restored(CatalogView view) {
         enqueue(() -> {
             log.reset(view.image().revision());
@@ -150,7 +150,7 @@ public final class WatchHub {
     }
 
     /**
-     * Calls the listener after the {@link #history} has grown or was reset, and after {@link #endAll} and {@link #goOn}. It must not
+     * Adds a listener that runs after the {@link #history} grows or is reset, and after {@link #endAll} and {@link #goOn}. It must not
      * block or throw.
      */
     public void addListener(Runnable listener) {
@@ -161,7 +161,7 @@ public final class WatchHub {
         listeners.forEach(Runnable::run);
     }
 
-    /** Once a second: tells the quiet how far they are, and gives up who is too far behind. */
+    /** Sends bookmarks to idle watches, and closes watches that are too slow or no longer authorized. Must be called once a second. */
     public void tick() {
         enqueue(() -> {
             long first = log.first();
@@ -178,7 +178,7 @@ public final class WatchHub {
     }
 
     /**
-     * Begins a watch.
+     * Starts a watch.
      *
      * @throws TooManyWatchesException if the limit is reached and the caller has its fair share
      */
@@ -212,7 +212,7 @@ public final class WatchHub {
             return;
         }
         if (subscription.isEnded()) {
-            return; // displaced before it began
+            return; // displaced or cancelled before it started
         }
         subscriptions.add(subscription);
         Resume resume = start.resume().orElse(null);
@@ -225,7 +225,7 @@ public final class WatchHub {
             replace(subscription, start.view(), Reason.HISTORY_GONE);
         } else {
             follow(subscription, resume.revision());
-            subscription.bookmark(Math.max(resume.revision(), log.last())); // it wants to know that it has begun
+            subscription.bookmark(Math.max(resume.revision(), log.last())); // confirms that the watch has resumed
         }
     }
 
@@ -241,7 +241,7 @@ public final class WatchHub {
         subscription.wake();
     }
 
-    /** Ends every watch, and every one that is begun until {@link #goOn}. */
+    /** Closes all watches with the given cause, and closes new watches likewise until {@link #goOn} is called. */
     public void endAll(RuntimeException cause) {
         enqueue(() -> {
             ended = cause;
@@ -250,7 +250,7 @@ public final class WatchHub {
         });
     }
 
-    /** Watches may begin again. */
+    /** Accepts new watches again after {@link #endAll}. */
     public void goOn() {
         enqueue(() -> {
             ended = null;
@@ -258,22 +258,22 @@ public final class WatchHub {
         });
     }
 
-    /** The changes that are kept, for whoever was not there. */
+    /** Returns read-only access to the retained changes. */
     public ChangeHistory history() {
         return new ChangeHistory(log);
     }
 
-    /** How many watches are open. */
+    /** Returns the number of open watches. */
     public int open() {
         return open.size();
     }
 
-    /** By how many revisions the reader that is furthest behind was behind at the last tick. */
+    /** Returns the lag of the slowest watcher at the last tick, in revisions. */
     public long worstLag() {
         return worstLag;
     }
 
-    /** What the watches have come to. */
+    /** Returns the counters of watch activity. */
     public WatchCounts counts() {
         return counts;
     }

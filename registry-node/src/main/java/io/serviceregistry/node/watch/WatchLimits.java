@@ -1,15 +1,15 @@
 package io.serviceregistry.node.watch;
 
 /**
- * What watches may take of a node.
+ * Resource limits for the watches of a node.
  *
- * @param maxChanges changes of instances that are kept
- * @param maxBytes what they take, roughly
- * @param maxWatches watches open at once
- * @param step what one of them is sent at once
+ * @param maxChanges maximum number of instance changes retained in the change log
+ * @param maxBytes approximate maximum size of the retained changes
+ * @param maxWatches maximum number of open watches
+ * @param step size limits for the batches and messages of each watch
  */
 public record WatchLimits(int maxChanges, long maxBytes, int maxWatches, StepLimits step) {
-    /** With the standard steps. */
+    /** Creates watch limits with the default batch and message sizes. */
     public WatchLimits(int maxChanges, long maxBytes, int maxWatches) {
         this(maxChanges, maxBytes, maxWatches, StepLimits.DEFAULT);
     }

@@ -1,26 +1,28 @@
 package io.serviceregistry.node.watch;
 
 /**
- * The way from a subscription to its reader, made by a door. Called by one thread at a time; must not block.
+ * The transport through which a subscription sends messages to its watcher, implemented by a protocol server. Called by one thread at a
+ * time; must not block.
  *
- * <p>A reader may be gone at any moment, before its door has heard of it: what it is sent then is dropped without a word, and the door
- * {@linkplain Subscription#cancel cancels}. An exception is a fault of the door: it ends this watch, and is logged.
+ * <p>The watcher may disconnect before the server notices. Messages are then dropped silently, and the server
+ * {@linkplain Subscription#cancel cancels} the subscription. An exception indicates a bug in the server: it is logged and closes this
+ * watch.
  */
 public interface WatchOutlet {
     /**
-     * True when the reader can take more. When it turns true again, the door calls {@link Subscription#wake}. It bounds what a
-     * subscription has under way: at most one content is sent beyond it.
+     * Returns true if the watcher can accept another message. When this becomes true again, the server calls {@link Subscription#wake}.
+     * This provides backpressure: at most one message is sent after it turns false.
      */
     boolean isReady();
 
-    /** Reserves memory for the next content. If it returns false, {@code onGrant} runs when it is worth trying again. */
+    /** Tries to reserve response memory for the next message. If this returns false, {@code onGrant} runs when a retry may succeed. */
     default boolean tryReserve(long bytes, Runnable onGrant) {
         return true;
     }
 
-    /** Sends. */
+    /** Sends one message to the watcher. */
     void send(WatchContent content);
 
-    /** Nothing more will be sent; the cause says why. May be called while the reader can take no more. */
+    /** Closes the stream with the given cause. May be called while the watcher is not ready. */
     void end(RuntimeException cause);
 }

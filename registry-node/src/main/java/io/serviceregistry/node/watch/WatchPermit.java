@@ -3,17 +3,19 @@ package io.serviceregistry.node.watch;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.Optional;
 
-/** Whether a reader may still be told what his watch shows. Thread-safe and quick: it is asked before everything that is sent. */
+/** Checks that a watcher is still authorized to receive its watch. Called before every message, so it must be fast. Thread-safe. */
 public interface WatchPermit {
-    /** Why the watch ends in this state; empty while it goes on. */
+    /** Returns the error with which the watch must be closed in the given state, or empty if it may continue. */
     Optional<RuntimeException> findEnd(CatalogView newest);
 
-    /** The caller whose share of the node's watches this watch uses. */
+    /** Returns the caller whose fair share of the node's watch limit this watch counts against. */
     default String caller() {
         return "";
     }
 
-    /** A reader whose state is older than this revision may have been shown other services, and gets a new one. */
+    /**
+     * Returns the oldest revision from which the watcher may resume. An older state may reflect other permissions, and requires a resync.
+     */
     default long unchangedSince() {
         return 0;
     }

@@ -4,16 +4,16 @@ import io.serviceregistry.node.core.view.CatalogView;
 import java.util.Optional;
 
 /**
- * Where a watch begins.
+ * The starting point of a watch.
  *
- * @param view the state to begin with, unless its reader has one that changes lead from
- * @param resume what the reader has
+ * @param view the state to send as a snapshot, unless the watcher can resume
+ * @param resume the watcher's position from an earlier watch, if any
  */
 public record WatchStart(CatalogView view, Optional<Resume> resume, WatchPermit permit) {
     /**
-     * The state that an earlier watch has left its reader with.
+     * The position that a watcher reached in an earlier watch.
      *
-     * @param sameCluster false when it is that of another cluster, whose revisions mean nothing here
+     * @param sameCluster false if the revision belongs to a different cluster, and so is meaningless here
      */
     public record Resume(long revision, boolean sameCluster) {}
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.watch;
 
-/** The reader of a watch takes too little: what it has not read is not kept any more, or it has taken nothing for a minute. */
+/** Closes a watch whose watcher is too slow: its unread changes are no longer retained, or it has read nothing for a minute. */
 public final class WatchTooSlowException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ public final class WatchTooSlowException extends RuntimeException {
         this.resumeRevision = resumeRevision;
     }
 
-    /** The revision up to which everything was sent; 0 when the snapshot was not finished. */
+    /** Returns the last revision that was sent completely, or 0 if a snapshot or batch was only partly sent. */
     public long resumeRevision() {
         return resumeRevision;
     }

@@ -1,9 +1,9 @@
 /**
- * Watches: what changed, told to whoever asked, in the order of the revisions, each at its own pace.
+ * Watches, which stream catalog changes to clients in revision order, with flow control per client.
  *
- * <p>{@code WatchHub} hears every change set once, keeps it in the {@code ChangeLog} for a while, and wakes the {@code
- * Subscription}s that may care. A subscription keeps no queue: it has a position, reads the log from there when its reader can
- * take more, and so costs the same whether its reader is fast or slow.
+ * <p>{@code WatchHub} receives each change set once, retains it in the bounded {@code ChangeLog}, and wakes each affected
+ * {@code Subscription}. A subscription has no queue: it reads the change log from its own position when its watcher is ready, so a slow
+ * watcher costs no more than a fast one.
  */
 @NullMarked
 package io.serviceregistry.node.watch;

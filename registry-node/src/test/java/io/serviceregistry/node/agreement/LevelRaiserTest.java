@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When the leader raises the feature level; this one is n1, and understands levels up to 3. */
+/** Tests when the leader raises the feature level. The leader is n1, and supports levels up to 3. */
 class LevelRaiserTest {
     private static final int TERM = 4;
 

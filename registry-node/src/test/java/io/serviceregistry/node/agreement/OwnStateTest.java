@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a node makes of the comparisons it finds in the log; this one is n1. */
+/** Tests how node n1 evaluates the consistency checks in the log. */
 class OwnStateTest {
     private static final Long WRONG = 99L;
 
@@ -81,7 +81,7 @@ class OwnStateTest {
     void isRightWhenItsStateWasBuiltAnewFromTheLogSinceItReported() {
         applyUpTo(12);
         Long rebuilt = digestAt(10);
-        compare(10, WRONG, rebuilt, rebuilt); // said in the life before
+        compare(10, WRONG, rebuilt, rebuilt); // n1 reported a wrong digest before its restart
 
         assertThat(own.isTrusted()).isTrue();
     }

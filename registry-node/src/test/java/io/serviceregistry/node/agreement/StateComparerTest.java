@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How the leader gathers digests; this one is n1. */
+/** Tests how the leader, n1, collects state digests. */
 class StateComparerTest {
     private static final Duration TICK = Duration.ofMillis(50);
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaseExpirerTest {
     private static final long STEP_MILLIS = ExpiryIndex.SLOT_MILLIS;
-    private static final long TTL = 20 * STEP_MILLIS; // above the shortest one allowed, a second
+    private static final long TTL = 20 * STEP_MILLIS; // above the minimum TTL of one second
 
     private final ManualReplicator log = new ManualReplicator();
     private final LeaseExpirer expirer = new LeaseExpirer();
@@ -96,13 +96,13 @@ class LeaseExpirerTest {
     @Test
     void losesNoLeaseGrantedWhileTheTermBegins() {
         CatalogView before = log.views().current();
-        // Apply grants a lease right before the expirer takes its view, and right after.
+        // One lease is granted just before the expirer gets its first view, and one just after.
         expirer.beginTerm(1, () -> {
             register("i-1", 0);
             return log.views().current();
         });
         register("i-2", 0);
-        // The proposing thread still has the view of before, and the changes have already been reported.
+        // The proposer thread still has the older view, although the changes have already been reported.
         nowMillis = STEP_MILLIS;
         assertThat(expirer.due(before, nowMillis)).isEmpty();
 
@@ -151,7 +151,7 @@ class LeaseExpirerTest {
     void forgetsWhatEndsByItselfWithinATtl() {
         begin();
         for (int i = 0; i < 100; i++) {
-            register("i-1", 0); // each replaces the former
+            register("i-1", 0); // each registration replaces the previous lease
         }
         apply(new DeregisterInstance(InstanceKey.of("default", "pay", "i-1"), 0));
         stepUntil(nowMillis + TTL + STEP_MILLIS);
@@ -318,7 +318,7 @@ class LeaseExpirerTest {
         return expirer.due(log.views().current(), nowMillis);
     }
 
-    /** Steps on, as the leader would, and tells what happened when. */
+    /** Runs the leader until no lease is left, and returns the expiries and removals with their times. */
     private List<String> liveUntilNothingIsLeft() {
         List<String> story = new ArrayList<>();
         while (leases() > 0 && nowMillis < 100 * TTL) {

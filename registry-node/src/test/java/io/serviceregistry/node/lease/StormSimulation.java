@@ -28,17 +28,17 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
- * Services of many sizes, zones and TTLs, whose holders renew as clients do, and a leader that looks after them: what is held after a
- * cut, and what is not on an ordinary day. Beside the leader's state goes that of a node that restarts all the time.
+ * Simulates services of many sizes, zones and TTLs with renewing clients and one leader. Checks that self-preservation starts after a
+ * partition, but not in normal operation. A second state, restarted frequently, must keep the same digest as the leader's.
  */
 class StormSimulation {
     private static final int SEEDS = 40;
     private static final long STEP_MILLIS = 250;
     private static final long[] TTLS = {3_000, 10_000, 15_000, 30_000};
     private static final long LONGEST_TTL = 30_000;
-    private static final int RESTART_EVERY = 16; // entries
+    private static final int RESTART_EVERY = 16; // log entries
 
-    /** The leader looks every step; grace is over. */
+    /** Margin for an expiry to be applied. It is small because the leader checks at every step and its grace period is over. */
     private static final long SLACK_MILLIS = 2_000;
 
     private static final long REMOVE_AFTER_MILLIS = Fixtures.REMOVE_AFTER_MILLIS;
@@ -106,7 +106,7 @@ class StormSimulation {
         });
     }
 
-    /** Somebody who renews, as long as he lives, every third of his TTL. */
+    /** A client that renews its lease every third of the TTL. */
     private static final class Holder {
         private final int service;
         private final String zone;
@@ -149,7 +149,10 @@ class StormSimulation {
             ender.beginTerm(1, this::view);
         }
 
-        /** Services of all sizes over the zones, so many of each in every zone at least; some at home in one of them. */
+        /**
+         * Registers services of random sizes, with at least {@code atLeast} instances in every zone. Some services are concentrated in one
+         * zone.
+         */
         void populate(int atLeast) {
             for (int service = 0; service < SERVICES; service++) {
                 int home = random.nextInt(2 * ZONES);
@@ -160,7 +163,8 @@ class StormSimulation {
                     }
                 }
             }
-            for (int i = 0; i < 5; i++) { // there is enough to tell by, and nobody is alone
+            // filler, so that each zone has enough instances and services to detect a mass expiry
+            for (int i = 0; i < 5; i++) {
                 add(SERVICES, "z-" + i, "zone-0");
                 add(SERVICES + 1, "z-" + i, "zone-1");
             }
@@ -176,7 +180,10 @@ class StormSimulation {
             holders.add(new Holder(service, zone, key, ttlMillis, leaseId, nowMillis + random.nextLong(ttlMillis / 3)));
         }
 
-        /** Whoever is cut off is silent for minutes; what lived there for the most part is held, and all come back. */
+        /**
+         * Partitions the given clients, checks that exactly the services that lost a majority of instances enter self-preservation, then
+         * heals the partition and checks that all instances recover.
+         */
         void cutAndHealed(Predicate<Holder> cut) {
             int instances = holders.size();
             silent = cut;
@@ -216,7 +223,7 @@ class StormSimulation {
                 commands.addAll(expirer.due(view(), nowMillis));
                 commands.addAll(ender.due(view(), nowMillis));
                 if (commands.isEmpty()) {
-                    commands.add(new Barrier()); // a leader lets registry time go on
+                    commands.add(new Barrier()); // advances registry time, as a real leader would
                 }
                 commands.forEach(this::apply);
                 everHeld |= !image().holds().isEmpty();

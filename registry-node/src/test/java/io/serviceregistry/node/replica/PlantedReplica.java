@@ -3,11 +3,11 @@ package io.serviceregistry.node.replica;
 import io.serviceregistry.node.lease.LeaseExpirer;
 import java.lang.reflect.Field;
 
-/** Wires a replica wrongly, for which it has no port. */
+/** Injects bugs into the wiring of a replica by reflection, where no interface allows it. */
 public final class PlantedReplica {
     private PlantedReplica() {}
 
-    /** Changes go to an expirer that no leader asks. */
+    /** Sends applied changes to an unused expirer, so that the leader's expirer never learns of new leases. */
     public static void hideChangesFromTheExpirer(ReplicaState state) {
         try {
             Field expirer = ChangeReports.class.getDeclaredField("expirer");

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** In which order an entry takes effect. */
+/** Tests the order in which an applied entry is verified, published, reported and completed. */
 class LogApplierTest {
     private final List<String> told = new ArrayList<>();
     private final Views views =

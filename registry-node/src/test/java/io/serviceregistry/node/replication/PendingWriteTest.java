@@ -168,7 +168,7 @@ class PendingWriteTest {
         return new PendingWrite(Lane.REGISTRATION, command, 10, forwarded, 0, null);
     }
 
-    /** How a write ended; null while it has not. */
+    /** Returns the exception with which a write failed, or null if it has not failed. */
     static @Nullable Throwable failureOf(PendingWrite write) {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         var unused = write.done().whenComplete((result, end) -> failure.set(end));

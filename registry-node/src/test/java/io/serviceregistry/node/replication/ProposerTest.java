@@ -260,7 +260,7 @@ class ProposerTest {
         }
     }
 
-    /** Each fsync takes seconds, and covers what was proposed before it began. A holder has one renewal under way at a time. */
+    /** Each fsync takes seconds and covers the entries proposed before it started. The client has one renewal in flight at a time. */
     @ParameterizedTest
     @ValueSource(ints = {2, 10})
     void aSlowDiskLetsNoLeaseLapseThatIsRenewed(int fsyncSeconds) {

@@ -244,7 +244,7 @@ class ReadIndexLeaderTest {
         }
     }
 
-    /** Returns once all voters have been asked. */
+    /** Requests a read index, and advances the clock until all voters have been queried. */
     private CompletableFuture<ReadIndexAnswer> ask(ManualConsensus leader, String callerId) {
         CompletableFuture<ReadIndexAnswer> answer = readIndexes(leader).readIndex(callerId, TERM);
         clock.advance(ReadIndexLeader.ASK_ALL_AFTER);

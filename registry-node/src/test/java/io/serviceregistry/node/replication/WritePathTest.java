@@ -151,7 +151,7 @@ class WritePathTest {
             consensus.leads(1);
             CompletableFuture<Result> write = submit(ManualCommands.repeatable("i-1", 1));
             work();
-            log.apply(log.proposed().get(0)); // it is in the log, and only the answer is lost
+            log.apply(log.proposed().get(0)); // the entry commits, and only its result is lost
             log.lose();
             clock.advance(Duration.ofMillis(20));
             work();

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node whose state is damaged, in clusters on bad days: it is found and serves nobody, and every other promise holds. */
+/**
+ * Corrupts the state of one node in a cluster under injected faults. The divergence must be detected, the node must stop serving, and all
+ * other guarantees must hold.
+ */
 class DivergenceSimulation {
     private static final int SEEDS = 60;
 

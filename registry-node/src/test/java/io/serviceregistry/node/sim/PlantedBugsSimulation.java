@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A simulation that cannot fail proves nothing: for each planted bug, some seed of a fixed range breaks a promise that it must
- * break, and without the bug does not.
+ * Checks that the cluster simulation detects each injected bug: some seed in a fixed range must violate an expected guarantee with the bug,
+ * and pass without it.
  */
 @Tag("planted-bugs")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

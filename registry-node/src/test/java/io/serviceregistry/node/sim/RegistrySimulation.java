@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The promises of the registry, over clusters on bad days. More of them with {@code -Dseeds=N}, one with {@code -Dseed=X}. */
+/**
+ * Checks the guarantees of the registry in simulated clusters under injected faults. Run more seeds with {@code -Dseeds=N}, or a single one
+ * with {@code -Dseed=X}.
+ */
 class RegistrySimulation {
 
     @Test

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** A log that gets something else than what was proposed, or answers something else than what came of it. */
+/** A replicator that alters entries before they are proposed, or alters their results, in order to inject a bug. */
 record SimAlteredLog(Replicator real, UnaryOperator<Entry> proposed, UnaryOperator<List<Result>> answered)
         implements Replicator {
     @Override

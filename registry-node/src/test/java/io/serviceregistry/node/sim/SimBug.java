@@ -37,8 +37,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mistakes that can be planted, to show that the simulation would find them: each changes one of the {@link SimParts}, and
- * names the promises of docs/guarantees.md of which one must then be found broken. Those that break none are controls.
+ * Bugs that can be injected to show that the simulation detects them. Each overrides some of the {@link SimParts} and lists guarantees from
+ * docs/guarantees.md, one of which must then be violated. Constants that list none are controls.
  */
 enum SimBug implements SimParts {
     NONE("none"),
@@ -49,7 +49,7 @@ enum SimBug implements SimParts {
         }
     },
 
-    // Leases.
+    // Bugs in lease handling.
     NO_GRACE("a new leader gives no grace", "NoEarlyExpiry") {
         @Override
         public long graceMillis(long standard) {
@@ -199,7 +199,7 @@ enum SimBug implements SimParts {
         }
     },
 
-    // Reads.
+    // Bugs in reads.
     READ_WITHOUT_BARRIER("a read is answered from the state at hand", "Linearizable") {
         @Override
         public SimReads reads(CoalescedReadBarrier barrier, SimNode node) {
@@ -298,7 +298,7 @@ enum SimBug implements SimParts {
         }
     },
 
-    // Requests.
+    // Bugs in request deduplication and responses.
     REQUESTS_FORGOTTEN("outcomes of requests are not remembered", "ExactlyOnce") {
         @Override
         public List<LoggedCommand> commands(SimNode node, RegistryState state, LoggedCommand logged) {
@@ -338,7 +338,7 @@ enum SimBug implements SimParts {
         }
     },
 
-    // The log, and what is made of it.
+    // Bugs in log replication, apply and snapshots.
     COMMITTED_BY_A_MINORITY(
             "a leader commits what half of the voters hold", "AckedMeansDurable", "SameDigestAtSameIndex") {
         @Override
@@ -398,12 +398,12 @@ enum SimBug implements SimParts {
         this.breaks = Set.of(breaks);
     }
 
-    /** What is wrong. */
+    /** Returns a description of the bug. */
     String what() {
         return what;
     }
 
-    /** The promises of which one does not hold with it; none for a control. */
+    /** Returns the guarantees of which the bug must violate at least one; empty for a control. */
     Set<String> breaks() {
         return breaks;
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Calls of clients to nodes. Their links work; what is behind them may not. */
+/** Simulated calls from clients to nodes. The client links never fail, but the node may be down, paused or partitioned. */
 final class SimClientCalls {
     private final SimCluster cluster;
     private final SimWorld world;
@@ -17,7 +17,7 @@ final class SimClientCalls {
         this.world = cluster.world();
     }
 
-    /** Calls a node; exactly one of the two is told, once. */
+    /** Calls a node, and invokes exactly one of the two callbacks, once. */
     <T> void call(
             SimNode node,
             long timeoutNanos,
@@ -51,7 +51,7 @@ final class SimClientCalls {
         });
     }
 
-    /** The next node to try. */
+    /** Returns the node that a client tries after the given one, in round-robin order. */
     SimNode after(SimNode node) {
         int at = cluster.nodes().indexOf(node);
         return cluster.nodes().get((at + 1) % cluster.nodes().size());

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster, its clients and its bad days: one run of a seed. */
+/** One run of the simulation for a seed: a cluster, its clients and the injected faults. */
 final class SimCluster {
     private static final long GRACE_MILLIS = 5_000;
     private static final Duration TICK = Duration.ofMillis(50);
     private static final long FAULTS_NANOS = 30_000 * SimWorld.MILLI;
     private static final long SILENCE_MILLIS = 21_000;
-    private static final int NO_HOLDS = 100; // they have a simulation of their own: here leases end when they should
+    private static final int NO_HOLDS = 100; // a 100% threshold; self-preservation has its own simulation
 
     private final SimWorld world;
     private final SimNetwork network;
@@ -55,14 +55,14 @@ final class SimCluster {
         }
     }
 
-    /** A cluster one of whose nodes will be damaged. */
+    /** Returns a cluster in which the state of one node will be corrupted. */
     static SimCluster withDamage(long seed) {
         SimCluster cluster = new SimCluster(seed, SimBug.NONE);
         cluster.damaged = true;
         return cluster;
     }
 
-    /** Lives through faults, then through silence, and is then what it should be; else throws, with the faults of late. */
+    /** Runs a phase with faults and then a quiet phase, and checks the final state. A failure message includes the most recent faults. */
     SimWitness run() {
         try {
             live();
@@ -100,14 +100,14 @@ final class SimCluster {
         witness.checkEnd();
     }
 
-    /** The leader that is ready and runs; of two, the one of the later term. */
+    /** Returns the running, ready leader with the highest term, if there is one. */
     Optional<SimNode> leader() {
         return nodes.stream()
                 .filter(node -> node.isRunning() && node.raft().isLeaderReady())
                 .max((a, b) -> Long.compare(a.raft().term(), b.raft().term()));
     }
 
-    /** One that is up and has not heard of the newest term: a deposed leader, or who still follows one. */
+    /** Returns a random node that is up but has not seen the latest term: a deposed leader or one of its followers. */
     Optional<SimNode> deposed() {
         long newest = nodes.stream().mapToLong(node -> node.raft().term()).max().orElse(0);
         List<SimNode> behind = nodes.stream()
@@ -116,12 +116,12 @@ final class SimCluster {
         return behind.isEmpty() ? Optional.empty() : Optional.of(behind.get(world.below(behind.size())));
     }
 
-    /** Notes what happens, for whoever has to find out why. */
+    /** Records an event for the failure message. */
     void note(String what) {
         story.add(what + " at " + world.nowNanos() / SimWorld.MILLI);
     }
 
-    /** How much longer there will be faults. */
+    /** Returns the remaining duration of the fault phase. */
     long faultsEndInNanos() {
         return FAULTS_NANOS - world.nowNanos();
     }
@@ -174,7 +174,7 @@ final class SimCluster {
         return oneFaultAtATime;
     }
 
-    /** True when the faults are over. */
+    /** Returns true once the fault phase is over. */
     boolean isQuiet() {
         return quiet;
     }

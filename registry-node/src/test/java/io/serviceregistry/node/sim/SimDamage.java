@@ -5,11 +5,14 @@ import io.serviceregistry.node.core.state.StateImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Damage to the memory of one node, as by a flipped bit: a value changes of which no answer tells, so that all other promises can
- * still be looked at. Until the node has built its state anew, it must be found out, and then serve nobody.
+ * Corrupts the in-memory state of one node, like a bit flip. The changed value appears in no response, so all other guarantees can still be
+ * checked. Unless a restart rebuilds its state first, the node must be detected and stop serving.
  */
 final class SimDamage {
-    /** From one comparison to the next, the seconds one may take on bad days, and as many entries as come meanwhile. */
+    /**
+     * Maximum number of log entries until a corruption is detected. Covers the interval between consistency checks, plus the seconds that a
+     * check may take under faults.
+     */
     private static final long FOUND_WITHIN_ENTRIES = 10L * SimNode.COMPARE_EVERY;
 
     private final SimCluster cluster;
@@ -24,7 +27,7 @@ final class SimDamage {
         this.world = cluster.world();
     }
 
-    /** Strikes a node that runs, every other time the leader. */
+    /** Corrupts the state of a node that is up, choosing the leader half of the time. */
     void strike() {
         SimNode node = world.oneIn(2) ? cluster.leader().orElseGet(cluster::anyNode) : cluster.anyNode();
         if (!node.isUp()) {
@@ -37,49 +40,49 @@ final class SimDamage {
         atIndex = node.damage();
     }
 
-    /** True once a node was damaged. */
+    /** Returns true once the state of a node has been corrupted. */
     boolean hasStruck() {
         return victim != null;
     }
 
-    /** True for the node whose state is damaged right now. */
+    /** Returns true if the node's state was corrupted and the node has not restarted since. */
     boolean hits(SimNode node) {
         return node == victim && node.starts() == starts;
     }
 
-    /** True for the node whose state was damaged, in this life or a former one. */
+    /** Returns true if the node's state was ever corrupted, even before a restart. */
     boolean hasHit(SimNode node) {
         return node == victim;
     }
 
-    /** The damaged node was found wrong. */
+    /** Records that a consistency check has detected the corrupted node. */
     void found(SimNode node) {
         if (foundAfterEntries < 0) {
             foundAfterEntries = node.views().current().image().logIndex() + 1 - atIndex;
         }
     }
 
-    /** A node applied an entry: the damaged one must not be trusted for long. */
+    /** Checks, after a node has applied an entry, that a corrupted node has not stayed trusted for too long. */
     void applied(SimNode node, long index) {
         if (node.membershipChanges()) {
-            atIndex = Math.max(atIndex, index); // nobody can compare meanwhile
+            atIndex = Math.max(atIndex, index); // no consistency checks run during a membership change
         } else if (hits(node) && node.isTrusted() && index > atIndex + FOUND_WITHIN_ENTRIES) {
             throw new AssertionError("DivergenceIsFound: " + node.id() + " was damaged at " + atIndex
                     + " and is still trusted at " + index);
         }
     }
 
-    /** The digest that a node would have without the damage. */
+    /** Returns the digest that a node would have without the corruption. */
     long digestWithout(SimNode node, StateImage image) {
         return hits(node) ? new RegistryState(with(image, -1)).digest() : image.digest();
     }
 
-    /** The image with the value that the damage changes, changed by so much. */
+    /** Returns a copy of the image in which {@code change} is added to the corruptible value. */
     static StateImage with(StateImage image, long change) {
         return SimImages.withForgottenMoved(image, change);
     }
 
-    /** How many entries after the damage it was found; negative when the node died before. */
+    /** Returns the number of log entries between corruption and detection, or a negative number if the node crashed first. */
     long foundAfterEntries() {
         return foundAfterEntries;
     }

@@ -3,7 +3,7 @@ package io.serviceregistry.node.sim;
 import io.serviceregistry.node.core.command.Entry;
 import java.util.function.UnaryOperator;
 
-/** Gives entries a time that makes up for what a pause of their leader took, as far as apply lets it. */
+/** An injected bug: rewrites the registry time of entries to include pauses of the leader, as far as the state machine allows. */
 final class SimEagerClock implements UnaryOperator<Entry> {
     private final SimNode node;
     private long term;

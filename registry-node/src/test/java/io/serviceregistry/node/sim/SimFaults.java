@@ -3,7 +3,7 @@ package io.serviceregistry.node.sim;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bad days of a cluster: one fault at a time, or as it comes. */
+/** Injects random faults into a simulated cluster, either one at a time or overlapping. */
 final class SimFaults {
     private final SimCluster cluster;
     private final SimWorld world;
@@ -13,7 +13,7 @@ final class SimFaults {
         this.world = cluster.world();
     }
 
-    /** One more fault, and then another. */
+    /** Injects one fault and schedules the next. */
     void next() {
         if (cluster.isQuiet()) {
             return;
@@ -48,7 +48,7 @@ final class SimFaults {
                 if (world.oneIn(3)) {
                     cluster.nodes().forEach(each -> crash(each, lastsNanos));
                 } else {
-                    node.stop(world.between(50, 450)); // short enough to go on leading
+                    node.stop(world.between(50, 450)); // a pause short enough for a leader to keep leadership
                 }
             }
         }
@@ -74,7 +74,7 @@ final class SimFaults {
     }
 
     private void cutOff(List<SimNode> minority, long lastsNanos) {
-        int directions = world.below(4); // both of them most of the time
+        int directions = world.below(4); // half of the partitions are symmetric, the others one-way
         for (SimNode inside : minority) {
             for (SimNode outside : cluster.nodes()) {
                 if (!minority.contains(outside)) {
@@ -94,7 +94,7 @@ final class SimFaults {
         cluster.network().heal(cluster.nodes());
     }
 
-    /** Everything that can be repaired is. */
+    /** Heals the network and restarts all crashed nodes. */
     void end() {
         heal();
         cluster.nodes().stream().filter(node -> !node.isUp()).forEach(SimNode::start);

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A process that registers itself and renews its lease as a client should: every TTL/3, an attempt for TTL/9, then another
- * node. Now and then it changes what it says, falls silent, or leaves.
+ * A simulated client that registers an instance and renews its lease every TTL/3, failing over to another node after TTL/9. At random it
+ * updates its metadata, pauses, or deregisters.
  */
 final class SimHolder {
     private static final long[] TTLS = {1_500, 2_000, 3_000, 4_500};
@@ -55,7 +55,7 @@ final class SimHolder {
                 .build();
     }
 
-    /** Registers, whoever held the instance before. */
+    /** Registers the instance unconditionally, replacing any previous lease. */
     void begin() {
         if (cluster.isQuiet()) {
             return;
@@ -71,7 +71,7 @@ final class SimHolder {
                 return;
             }
             if (result.outcome() instanceof Outcome.Registered registered) {
-                sayWithLease(leaseId); // a former process of the instance that does not know yet
+                sayWithLease(leaseId); // a stale process that still uses the old lease
                 leaseId = registered.leaseId();
                 witness.triesSince(leaseId, world.nowNanos());
                 renew(mine, world.nowNanos());
@@ -112,7 +112,8 @@ final class SimHolder {
                     }
                 },
                 failure -> {
-                    // An attempt is worth TTL/9, also when it fails sooner: nobody hammers a cluster in trouble.
+                    // Wait the full TTL/9 even after a fast failure, so that retries do not overload a struggling
+                    // cluster.
                     node = calls.after(node);
                     long nextNanos = startNanos + spec.ttlMillis() * SimWorld.MILLI / 9;
                     world.after(Math.max(0, nextNanos - world.nowNanos()), () -> renew(mine, dueNanos));
@@ -138,7 +139,7 @@ final class SimHolder {
         }
     }
 
-    /** Changes what the instance says of itself, as the holder of a lease. */
+    /** Updates the metadata of the instance, using the given lease. */
     private void sayWithLease(long lease) {
         if (lease == NO_LEASE) {
             return;
@@ -152,7 +153,7 @@ final class SimHolder {
                 result -> {});
     }
 
-    /** Any time, but often until just about when the lease lapses: there an expiry and a renewal meet. */
+    /** Returns the length of a pause. It usually ends around the lease deadline, so that a renewal races with the expiry. */
     private long silenceNanos() {
         long lapseNanos = renewedNanos + spec.ttlMillis() * SimWorld.MILLI + world.between(-20, 150);
         return world.oneIn(3) || lapseNanos < world.nowNanos()
@@ -160,7 +161,7 @@ final class SimHolder {
                 : lapseNanos - world.nowNanos();
     }
 
-    /** A process that was stopped goes on with the lease it had, dead or alive. */
+    /** Resumes after a pause, with the old lease, whether or not it has expired. */
     private void wake() {
         if (!cluster.isQuiet()) {
             life++;
@@ -180,7 +181,7 @@ final class SimHolder {
         world.after(world.between(100, 1_000), this::begin);
     }
 
-    /** Says nothing any more. */
+    /** Stops renewing and updating for good. */
     void fallSilent() {
         stop();
     }
@@ -190,9 +191,10 @@ final class SimHolder {
         attempt(write, new RequestId(clientId, ++sequence, lowestUnanswered, RequestId.ISSUED_UNKNOWN), ATTEMPTS);
     }
 
-    /** A request under one id, at one node after another, until it is answered or given up. */
+    /** Sends a request, and retries it on other nodes with the same request id until it gets a response or runs out of attempts. */
     private void attempt(Write write, RequestId request, int left) {
-        // Refused never, it only tells this submission from the others of the same request.
+        // The submission id is passed as a far-future deadline, which only distinguishes this attempt from others of
+        // the same request.
         long submission = witness.newSubmission(write.operation());
         LoggedCommand logged = new LoggedCommand(request, submission, write.command());
         long budgetNanos = world.between(500, 7_000);
@@ -224,6 +226,6 @@ final class SimHolder {
                 });
     }
 
-    /** Something that is to happen once. */
+    /** A client operation that must take effect at most once. */
     private record Write(Lane lane, Command command, long operation, Consumer<Result> answered) {}
 }

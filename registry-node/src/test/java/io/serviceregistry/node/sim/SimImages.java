@@ -4,11 +4,11 @@ import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.state.StateImage.Scalars;
 import org.pcollections.TreePMap;
 
-/** Images of a state that differ from it in one thing. */
+/** Creates copies of a state image that differ from it in one respect. */
 final class SimImages {
     private SimImages() {}
 
-    /** Without any remembered request. */
+    /** Returns a copy of the image with empty deduplication tables. */
     static StateImage withoutRequests(StateImage image) {
         return new StateImage(
                 image.scalars(),
@@ -27,7 +27,7 @@ final class SimImages {
                 image.digest());
     }
 
-    /** Without the grace of its leader. */
+    /** Returns a copy of the image without the grace period of the current leader. */
     static StateImage withoutGrace(StateImage image) {
         Scalars is = image.scalars();
         return with(
@@ -46,7 +46,7 @@ final class SimImages {
                         is.foundingId()));
     }
 
-    /** With the number of the next lease as it follows from those that live. */
+    /** Returns the image with the next lease id recomputed from the existing leases, so that ids can be reused. */
     static StateImage withLeasesCountedAnew(StateImage image) {
         Scalars is = image.scalars();
         long next = image.leases().keySet().stream().reduce(0L, Math::max) + 1;
@@ -68,7 +68,7 @@ final class SimImages {
                                 is.foundingId()));
     }
 
-    /** With the time up to which requests are forgotten moved by so much. */
+    /** Returns a copy of the image in which the time up to which request ids have been evicted is moved by {@code byMillis}. */
     static StateImage withForgottenMoved(StateImage image, long byMillis) {
         Scalars is = image.scalars();
         return with(

@@ -2,7 +2,7 @@ package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.core.model.InstanceSpec;
 
-/** What a witness knows of a lease. */
+/** The state of one lease as tracked by the simulation's invariant checker. */
 final class SimLease {
     static final long NEVER = Long.MIN_VALUE;
 
@@ -30,7 +30,7 @@ final class SimLease {
         triesSinceNanos = nanos;
     }
 
-    /** Its instance is gone, or has a newer lease. */
+    /** Marks the lease as ended, because its instance was removed or got a newer lease. */
     void end(boolean byNewerLease) {
         ended = true;
         replaced = byNewerLease;
@@ -48,17 +48,17 @@ final class SimLease {
         return spec.ttlMillis();
     }
 
-    /** The registry time of the last renewal in the log. */
+    /** Returns the registry time of the last committed renewal. */
     long renewedMillis() {
         return renewedMillis;
     }
 
-    /** The entry with the last renewal. */
+    /** Returns the log entry that contains the last renewal. */
     SimLogEntry renewedIn() {
         return renewedIn;
     }
 
-    /** True while its holder does what it should. */
+    /** Returns true while the client keeps trying to renew the lease on schedule. */
     boolean isTried() {
         return triesSinceNanos != NEVER;
     }
@@ -67,12 +67,12 @@ final class SimLease {
         return ended;
     }
 
-    /** True when it ended because its instance has a newer one. */
+    /** Returns true if the lease ended because its instance got a newer lease. */
     boolean wasReplaced() {
         return replaced;
     }
 
-    /** The promise about those who hold it still, after its end. */
+    /** Returns the name of the guarantee that fences clients that still use this lease after it has ended. */
     String fencing() {
         return replaced ? "FencedAfterReplacement" : "FencedAfterExpiry";
     }

@@ -18,19 +18,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What leases are promised, checked from outside.
+ * Checks the lease guarantees from outside the simulated nodes.
  *
- * <p>NoEarlyExpiry, for every lapse, whatever the faults: the rule of deadline and grace holds in registry time; somebody
- * led and ran for a whole TTL since the renewal was proposed; a lease that was alive when its leader came had at least the
- * grace, or its TTL, under it. A renewal that reaches a node connected to a steady majority is in the log soon after. And
- * as long as faults come one at a time and messages are not lost by chance, no lease lapses whose holder keeps trying.
+ * <p>NoEarlyExpiry, for every expiry and under any faults: the deadline and the grace period are respected in registry time; leaders were
+ * running for a whole TTL in total since the last renewal was proposed; and a lease that was alive at a leader change survived at least the
+ * grace period or its TTL under the new leader. A renewal that reaches a node connected to a stable majority is committed soon. If faults
+ * do not overlap and no messages are lost at random, no lease expires while its client keeps renewing.
  */
 final class SimLeaseWitness {
-    /** How soon a renewal that reached a sound part of the cluster is in the log. */
+    /** Maximum time until a renewal that reached a healthy part of the cluster is in the log. */
     private static final long HEARD_WITHIN_NANOS = 400 * SimWorld.MILLI;
-    /** Clocks are read to the millisecond. */
+    /** Tolerance for clocks that have millisecond resolution. */
     private static final long ROUNDING_MILLIS = 5;
-    /** Slots, ticks, and a second look at what was proposed in vain. */
+    /** Tolerated lateness of an expiry, which covers index slots, ticks, and one retry of a lost proposal. */
     private static final long LATE_MILLIS = 2_500;
 
     private final SimCluster cluster;
@@ -49,9 +49,9 @@ final class SimLeaseWitness {
     }
 
     /**
-     * A command of an entry was applied.
+     * Tracks and checks one applied command.
      *
-     * @param here false when the result is that of an earlier attempt of the same request
+     * @param here false if the result is the deduplicated result of an earlier attempt of the same request
      */
     void command(SimLogEntry entry, Command command, Result result, boolean here, long timeMillis) {
         if (command instanceof RegisterInstance register
@@ -86,7 +86,7 @@ final class SimLeaseWitness {
         newestLeaseId = leaseId;
     }
 
-    /** Who renews a lease that has ended is told so exactly. */
+    /** Checks that the renewal of an ended lease reports the lease as replaced or unknown, whichever applies. */
     private static void lookAtDead(SimLease lease, Result result, SimLogEntry entry) {
         boolean told = result.outcome() instanceof Outcome.Renewed renewed
                 && (lease.wasReplaced() ? renewed.replaced() : renewed.unknown()).contains(lease.id());
@@ -104,7 +104,7 @@ final class SimLeaseWitness {
         }
     }
 
-    /** A renewal of a lease that lives leaves its instance alive, lapsed before or not. */
+    /** Checks that no instance remains expired after its existing lease was renewed. */
     void renewed(RenewLeases renewal, SimLogEntry entry, CatalogView after) {
         for (int i = 0; i < renewal.size(); i++) {
             SimLease lease = leases.get(renewal.leaseId(i));
@@ -139,7 +139,7 @@ final class SimLeaseWitness {
                     lookAtLapse(entry, lease, timeMillis);
                 }
                 if (change.reason() == ChangeReason.EXPIRED) {
-                    // Lapse and removal may be one step, but not for one that may stay.
+                    // Expiry and removal may happen in one step, but only if the instance has no removal delay.
                     lookAtRemoval(lease, before.lapsed() ? before.lapsedAtMillis() : timeMillis, timeMillis);
                 }
                 if (left) {
@@ -214,7 +214,7 @@ final class SimLeaseWitness {
         }
     }
 
-    /** A renewal arrived at a node: if that node and a majority stay sound, it must be in the log soon. */
+    /** Checks that a renewal that has reached a node is committed soon, provided that the node and a majority stay healthy. */
     void renewalReached(SimNode node, long leaseId) {
         SimLease lease = leases.get(leaseId);
         SimNode leader = cluster.leader().orElse(null);

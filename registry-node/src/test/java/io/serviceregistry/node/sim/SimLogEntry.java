@@ -4,10 +4,10 @@ import io.serviceregistry.node.core.command.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry in a simulated log.
+ * An entry in a simulated Raft log.
  *
- * @param entry null for the one with which a leader begins
- * @param proposedNanos when its proposer decided on it
- * @param ledNanos for how long, up to then, anybody led
+ * @param entry the commands, or null for the no-op entry with which a leader starts its term
+ * @param proposedNanos the time at which the entry was proposed
+ * @param ledNanos the total time for which the cluster had had a running leader when the entry was proposed
  */
 record SimLogEntry(long term, long index, @Nullable Entry entry, long proposedNanos, long ledNanos) {}

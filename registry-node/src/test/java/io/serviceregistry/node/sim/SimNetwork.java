@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Links between nodes: they delay, reorder, lose and are cut, each direction for itself. */
+/** The simulated network between nodes. It delays, reorders and drops messages, and can partition each direction of a link separately. */
 final class SimNetwork {
     private final SimWorld world;
     private final Set<String> cut = new TreeSet<>();
@@ -17,14 +17,14 @@ final class SimNetwork {
         this.world = world;
     }
 
-    /** Cuts a direction. */
+    /** Blocks messages in one direction of a link. */
     void cut(SimNode from, SimNode to) {
         cut.add(link(from, to));
         from.disturb();
         to.disturb();
     }
 
-    /** Joins everything again. */
+    /** Removes all partitions and stops random message loss. */
     void heal(Iterable<SimNode> nodes) {
         cut.clear();
         if (lossy) {
@@ -34,7 +34,7 @@ final class SimNetwork {
         nodes.forEach(SimNode::disturb);
     }
 
-    /** Loses and delays a part of all messages. */
+    /** Starts to drop or delay a random share of all messages. */
     void beLossy(Iterable<SimNode> nodes) {
         lossy = true;
         nodes.forEach(SimNode::disturb);
@@ -44,26 +44,26 @@ final class SimNetwork {
         return lossy;
     }
 
-    /** True when no message was lost by chance since then. */
+    /** Returns true if random message loss has been off since the given time. */
     boolean isSoundSince(long nanos) {
         return !lossy && soundSinceNanos <= nanos;
     }
 
-    /** True when both directions work. */
+    /** Returns true if the link between two nodes works in both directions. */
     boolean connects(SimNode a, SimNode b) {
         return a == b || (!cut.contains(link(a, b)) && !cut.contains(link(b, a)));
     }
 
-    /** Sends a message: {@code receive} happens at the other node, later, or never. */
+    /** Sends a message: runs {@code receive} on the target node after a delay, unless the message is lost. */
     void send(SimNode from, SimNode to, Runnable receive) {
         if (cut.contains(link(from, to)) || (lossy && world.below(100) < 20)) {
             return;
         }
-        // A message that leaves on time may find the link cut when it arrives: it was on its way.
+        // A message that is already in flight is delivered even if the link is partitioned meanwhile.
         world.after(delayNanos(), to, receive);
     }
 
-    /** Asks another node; without an answer in time the call fails. */
+    /** Sends a request to another node. The future fails if no response arrives within the timeout. */
     <T> CompletableFuture<T> call(
             SimNode from, SimNode to, long timeoutNanos, Function<SimNode, CompletableFuture<T>> handler) {
         CompletableFuture<T> done = new CompletableFuture<>();

@@ -39,13 +39,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** One node: what is real in it is everything but the log, the network and time. */
+/** A simulated node. It runs the production replica code, with a simulated Raft log, network and clock. */
 final class SimNode implements SimWorld.Process, Timeline, Clock {
     private static final Duration READ_ATTEMPT = Duration.ofMillis(250);
     private static final int IMAGE_EVERY = 50;
     private static final WatchLimits WATCHES = new WatchLimits(1_000, 1 << 20, 10);
 
-    /** A comparison every second or two. */
+    /** Log entries between consistency checks, which gives a check every one or two seconds. */
     static final int COMPARE_EVERY = 20;
 
     private final CommittedEntries entries = new CommittedEntries();
@@ -67,7 +67,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
     private StateImage image = StateImage.empty();
     private @Nullable StateImage candidate;
 
-    // What a crash takes away.
+    // This field and the following ones are in-memory state, which a crash discards.
     private @Nullable SimState memory;
     private @Nullable ReplicaState made;
     private @Nullable Replica replica;
@@ -79,11 +79,11 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         this.id = id;
         this.parts = cluster.bug();
         this.raft = new SimRaft(world, cluster.network(), this, cluster.reigns());
-        // Monotonic clocks of different machines have nothing in common.
+        // The monotonic clocks of different machines have unrelated origins.
         this.clockOffsetNanos = world.between(-1_000_000, 1_000_000);
     }
 
-    /** Starts, from the last image and the log. */
+    /** Starts the node from its last snapshot and its log. */
     void start() {
         others = cluster.othersOf(this);
         life++;
@@ -92,7 +92,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         disturb();
         candidate = null;
         Executor completions = task -> world.after(world.below(1_000_000), this, task);
-        // Each call starts on one of two event loops, or on another thread.
+        // Each call starts on one of two event loops, or on a thread that is not an event loop.
         Executor first = task -> world.after(world.below(1_000_000), this, task);
         Executor second = task -> world.after(world.below(100_000), this, task);
         EventLoops loops = () -> switch (world.below(3)) {
@@ -128,7 +128,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
     private void propose(WritePath path) {
         world.after(world.between(4, 7), this, () -> propose(path));
         for (int i = 0; i < 8 && world.nowNanos() >= proposerBusyUntilNanos && path.work(); i++) {
-            // goes on while there is something to do
+            // repeat while there is work
         }
     }
 
@@ -137,7 +137,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         batcher.tick();
     }
 
-    /** Dies; what it wrote stays. */
+    /** Crashes the node. Its log and snapshot survive. */
     void crash() {
         life++;
         up = false;
@@ -148,7 +148,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         parts.crashed(this);
     }
 
-    /** Stops as a whole, as for a collection of garbage; messages wait. */
+    /** Pauses the whole process, like a long garbage collection. Messages wait until it resumes. */
     void stop(long nanos) {
         stoppedUntilNanos = Math.max(stoppedUntilNanos, world.nowNanos() + nanos);
         disturbFor(nanos);
@@ -160,7 +160,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         });
     }
 
-    /** Applies an entry of the log, and shows what came of it. */
+    /** Applies a log entry, and passes the results to the invariant checker. */
     void apply(SimLogEntry logged, @Nullable Promise promise, boolean more) {
         LogApplier applier = alive(made).applier();
         SimState state = alive(memory);
@@ -177,7 +177,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         keepImage(now);
     }
 
-    /** Keeps an image as a node keeps its snapshots: of a state that was compared and found right. */
+    /** Takes snapshots as a real node does: an image is retained only after a consistency check has verified it. */
     private void keepImage(StateImage now) {
         OwnState judge = judge();
         if (!judge.isTrusted()) {
@@ -193,13 +193,13 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         }
     }
 
-    /** A value in memory changes by itself; at which index. */
+    /** Corrupts a value in the in-memory state, and returns the current log index. */
     long damage() {
         alive(memory).damage();
         return views().current().image().logIndex();
     }
 
-    /** A node whose state is wrong, while that of a majority is right, leaves leading to others. */
+    /** Returns false if this node's state has diverged from a majority, in which case it must not lead. */
     boolean mayStandForElection() {
         return judge().divergence()
                 .filter(found -> found.majorityDigest() != null)
@@ -224,7 +224,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         return alive(replica).readIndexes().readIndex(callerId, term);
     }
 
-    /** A linearizable read. */
+    /** Performs a linearizable read. */
     CompletableFuture<CatalogView> read(Duration budget) {
         return alive(reads).await(budget).thenApply(view -> {
             if (!isTrusted()) {
@@ -234,12 +234,12 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         });
     }
 
-    /** How old what this node has may be, as it would say of a local read. */
+    /** Returns the staleness that this node would report for a local read, or empty if it is unknown. */
     OptionalLong ageMillis() {
         return alive(reads).ageMillis();
     }
 
-    /** False while the state of this node counts as wrong. */
+    /** Returns false while this node's state has diverged. */
     boolean isTrusted() {
         return judge().isTrusted();
     }
@@ -256,7 +256,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         return alive(replica).writes();
     }
 
-    /** Renews a lease with the next tick. */
+    /** Queues the renewal of a lease for the next tick. */
     CompletableFuture<Result> renew(long leaseId) {
         return parts.loses(this)
                 ? new CompletableFuture<>()
@@ -275,7 +275,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         return parts;
     }
 
-    /** Another entry takes the place of one that this node took for committed. */
+    /** Returns the error to throw if an entry that this node considered committed is overwritten. */
     AssertionError overwritten(long index) {
         return cluster.witness().overwritten(this, index);
     }
@@ -284,12 +284,12 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         return world;
     }
 
-    /** The index up to which its snapshot holds everything. */
+    /** Returns the log index of this node's snapshot. */
     long imageIndex() {
         return image.logIndex();
     }
 
-    /** The latest registry time that apply lets an entry have now. */
+    /** Returns the latest registry time that the state machine would accept for the next entry. */
     long latestTimeMillis() {
         return views().current().image().timeMillis() + RegistryState.MAX_TIME_STEP_MILLIS;
     }
@@ -320,7 +320,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         return voters;
     }
 
-    /** Something happened to this node, or to a link of it, that may cost messages or time. */
+    /** Records that this node or one of its links had a disruption that may have lost or delayed messages. */
     void disturb() {
         disturbFor(0);
     }
@@ -329,9 +329,10 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         disturbedUntilNanos = Math.max(disturbedUntilNanos, world.nowNanos() + nanos);
     }
 
-    /** Until when something was, or will be, not as it should be. */
+    /** Returns the end time of this node's latest disruption, which may be in the future. */
     long disturbedUntilNanos() {
-        // One that is not trusted serves nobody, and with two of three like that nobody does.
+        // A diverged node serves no clients, so it counts as disrupted. With two such nodes out of three, the cluster
+        // is unavailable.
         return isTrusted() ? disturbedUntilNanos : Math.max(disturbedUntilNanos, world.nowNanos());
     }
 
@@ -355,7 +356,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         return world.between(0, 2);
     }
 
-    /** The thread that proposes may be stopped between its decision and the append. */
+    /** Returns the length of a random stall of the proposer thread between building an entry and appending it; usually 0. */
     long proposerStallNanos() {
         if (cluster.isQuiet() || !world.oneIn(400)) {
             return 0;
@@ -366,7 +367,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         return nanos;
     }
 
-    /** How often it was started: its memory is new each time. */
+    /** Returns the number of times that this node has started. Each start rebuilds its in-memory state. */
     long starts() {
         return starts;
     }

@@ -13,80 +13,80 @@ import io.serviceregistry.node.replication.Replicator;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** The places at which something can be wrong in a simulated cluster. As they are here, nothing is. */
+/** The hooks through which a bug can be injected into a simulated cluster. The default methods behave correctly. */
 interface SimParts {
-    /** The grace that leaders give. */
+    /** Returns the grace period for leases after a leader change. */
     default long graceMillis(long standard) {
         return standard;
     }
 
-    /** What a node starts with, out of the snapshot that it kept. */
+    /** Returns the state with which a node starts, given its snapshot. */
     default StateImage restored(StateImage kept) {
         return kept;
     }
 
-    /** A node has made the parts that hear of its log. */
+    /** Called when a starting node has created its replica state. */
     default void made(ReplicaState state) {}
 
-    /** What a node proposes to. */
+    /** Returns the replicator to which a node proposes entries. */
     default Replicator replicator(SimNode node) {
         return node.raft();
     }
 
-    /** How a node calls others. */
+    /** Returns the transport through which a node calls other nodes. */
     default SimPeers peers(SimNetwork network, SimNode node) {
         return new SimPeers(network, node);
     }
 
-    /** How a node answers reads. */
+    /** Returns the component with which a node serves reads. */
     default SimReads reads(CoalescedReadBarrier barrier, SimNode node) {
         return new SimReads(barrier);
     }
 
-    /** True when a renewal that reaches a node comes to nothing. */
+    /** Returns true if the node silently drops a renewal that it has received. */
     default boolean loses(SimNode node) {
         return false;
     }
 
-    /** What apply is told of an entry. */
+    /** Returns the entry header that is passed to the state machine. */
     default EntryHeader header(EntryHeader header) {
         return header;
     }
 
-    /** Which command of an entry is applied at a turn. */
+    /** Returns the index of the command to apply at the given position within an entry. */
     default int commandAt(SimNode node, int turn, int commands) {
         return turn;
     }
 
-    /** What is applied for a command; the result of the first counts. */
+    /** Returns the commands to apply in place of a logged command. The first one provides the result. */
     default List<LoggedCommand> commands(SimNode node, RegistryState state, LoggedCommand logged) {
         return List.of(logged);
     }
 
-    /** What is answered to a command. */
+    /** Returns the result that is reported for a command. */
     default Result result(Command command, Result result) {
         return result;
     }
 
-    /** What an entry leaves behind; the same image when nothing is wrong with it. */
+    /** Returns the state to continue with after an entry, which is the same image unless a bug alters it. */
     default StateImage applied(StateImage image) {
         return image;
     }
 
-    /** True when a leader takes for committed what so many voters hold. */
+    /** Returns true if a leader considers an entry committed when {@code held} voters have stored it. */
     default boolean isCommitted(int held, int voters) {
         return held > voters / 2;
     }
 
-    /** Up to where a follower applies, of what its leader has committed and of what it has itself. */
+    /** Returns the index up to which a follower applies, given the leader's commit index and the follower's last matching index. */
     default long followed(long committed, long matched) {
         return Math.min(committed, matched);
     }
 
-    /** A node has crashed. */
+    /** Called after a node has crashed. */
     default void crashed(SimNode node) {}
 
-    /** The id under which a client repeats a request. */
+    /** Returns the request id with which a client retries a request. */
     default RequestId repeated(RequestId request, LongSupplier nextSequence) {
         return request;
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** A node's way to the other nodes, over the simulated network. */
+/** The peer transport of a node, over the simulated network. */
 class SimPeers implements Peers, SupportedLevels {
     private final SimNetwork network;
     private final SimNode self;

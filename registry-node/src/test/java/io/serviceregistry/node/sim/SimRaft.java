@@ -20,17 +20,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's part in the shared log: a plain Raft of a few messages, as a model of what the library gives us.
+ * A minimal Raft implementation for one simulated node, which models the behavior of Ratis.
  *
- * <p>Term, vote and log outlive a crash. Elections ask first whether they could succeed, a leader without a majority
- * steps down, and an entry in flight at a change of leader is kept or lost, as it happens.
+ * <p>Term, vote and log survive a crash. Elections start with a pre-vote, a leader without a quorum steps down, and an entry in flight
+ * during a leader change may be committed or lost.
  */
 final class SimRaft implements ConsensusView, Replicator {
     private static final long HEARTBEAT_NANOS = 100 * SimWorld.MILLI;
     private static final long ELECTION_MIN_MILLIS = 500;
     static final long ELECTION_MAX_MILLIS = 1_000;
 
-    /** A promise to whoever proposed an entry. */
+    /** A proposed entry and the future for its results. */
     record Promise(SimLogEntry entry, CompletableFuture<List<Result>> results) {}
 
     private final SimWorld world;
@@ -38,12 +38,12 @@ final class SimRaft implements ConsensusView, Replicator {
     private final SimNode node;
     private final SimReigns reigns;
 
-    // What is on the disk.
+    // Persistent state: this field and the next two survive a crash.
     private long term;
     private @Nullable String votedFor;
     private final List<SimLogEntry> log = new ArrayList<>();
 
-    // What is in memory.
+    // Volatile state: this field and the following ones are held only in memory.
     private Role role = Role.FOLLOWER;
     private @Nullable String leaderId;
     private long readyTerm;
@@ -66,7 +66,7 @@ final class SimRaft implements ConsensusView, Replicator {
         this.reigns = reigns;
     }
 
-    /** Starts with what is on the disk, applied up to an index. */
+    /** Starts as a follower with the persistent state, with the log applied up to the snapshot index. */
     void start(long imageIndex) {
         role = Role.FOLLOWER;
         leaderId = null;
@@ -96,7 +96,7 @@ final class SimRaft implements ConsensusView, Replicator {
         }
     }
 
-    /** True when a majority, this node included, answered an append within so much time. */
+    /** Returns true if a majority, including this node, has responded to an append within the given time. */
     boolean hasHeardMajorityWithin(long millis) {
         long heard = node.others().stream()
                 .filter(other -> world.nowNanos() - heardOf.getOrDefault(other.id(), 0L) < millis * SimWorld.MILLI)
@@ -170,7 +170,7 @@ final class SimRaft implements ConsensusView, Replicator {
         replicate();
     }
 
-    /** Steps down, or moves to a higher term: the role changes before the term. */
+    /** Becomes a follower, in a higher term if one is given. As in Ratis, the role changes before the term. */
     private void follow(long newTerm, @Nullable String leader) {
         if (role == Role.LEADER) {
             role = Role.FOLLOWER;
@@ -191,14 +191,14 @@ final class SimRaft implements ConsensusView, Replicator {
         leaderId = leader;
     }
 
-    /** The entries proposed since then were not on the disk, but for those that a snapshot holds. */
+    /** Drops the entries proposed after the given time as if they had not been fsynced, except those covered by the snapshot. */
     void forgetSince(long nanos, long keptIndex) {
         while (lastIndex() > keptIndex && log.get(log.size() - 1).proposedNanos() > nanos) {
             log.remove(log.size() - 1);
         }
     }
 
-    /** Gives leadership up, as an operator may ask. */
+    /** Gives up leadership, as on an operator's request. */
     void abdicate() {
         if (role == Role.LEADER) {
             follow(term, null);
@@ -246,7 +246,7 @@ final class SimRaft implements ConsensusView, Replicator {
         }
         long matched = from + entries.size();
         commitTo(node.parts().followed(committed, matched));
-        world.after(world.between(0, 2), node, () -> answer(leader, true, matched)); // as long as an fsync takes
+        world.after(world.between(0, 2), node, () -> answer(leader, true, matched)); // the duration of an fsync
     }
 
     private void answer(SimNode leader, boolean success, long index) {

@@ -3,8 +3,8 @@ package io.serviceregistry.node.sim;
 import java.time.Duration;
 
 /**
- * Reads at any node, half of the time at one that has not heard of the newest term if there is one, and looks whether what it
- * gets is the latest; and whether what the node would say of its own is as old as it says.
+ * A simulated client that checks that reads are linearizable, and that the staleness reported for local reads is correct. Half of its reads
+ * go to a node that has not seen the latest term, if there is one.
  */
 final class SimReader {
     private static final Duration BUDGET = Duration.ofMillis(2_500);

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** How a node answers reads: linearizable ones by its barrier, local ones with an age. */
+/** The read barrier of a simulated node, which also reports the staleness of local reads. Subclasses inject bugs. */
 class SimReads implements ReadBarrier {
     private final CoalescedReadBarrier barrier;
 
@@ -20,7 +20,7 @@ class SimReads implements ReadBarrier {
         return barrier.await(budget);
     }
 
-    /** How old what the node has may be; empty when it does not know. */
+    /** Returns the upper bound on the staleness of the node's state, or empty if it is unknown. */
     OptionalLong ageMillis() {
         return barrier.ageMillis();
     }

@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Who leads, as seen from outside, and for how long anybody did: the time in which holders could be heard. Registry time may
- * not run faster.
+ * Tracks the leaders of a simulated cluster, and the total time during which a running leader could accept renewals. Registry time must not
+ * advance faster than that total.
  */
 final class SimReigns {
-    /** A pause counts for two ticks. */
+    /** Time credited for a pause of the leader, because registry time may advance by two ticks during a pause. */
     private static final long PAUSE_COUNTS_NANOS = 100 * SimWorld.MILLI;
 
     private final SimWorld world;
@@ -32,7 +32,7 @@ final class SimReigns {
         }
     }
 
-    /** A leader is ready: from here it hears holders. */
+    /** Records that a leader is ready, and so accepts renewals from now on. */
     void ready(SimNode node, long term) {
         count();
         leading.add(node.id());
@@ -56,13 +56,13 @@ final class SimReigns {
         stopped.remove(node.id());
     }
 
-    /** For how long anybody led so far. */
+    /** Returns the total time for which the cluster has had a running leader. */
     long ledNanos() {
         count();
         return ledNanos;
     }
 
-    /** For how long anybody had led when the leader of a term became ready. */
+    /** Returns the total time for which the cluster had had a running leader when the leader of {@code term} became ready. */
     long ledNanosBefore(long term) {
         return readySince.getOrDefault(term, Long.MAX_VALUE);
     }

@@ -2,11 +2,11 @@ package io.serviceregistry.node.sim;
 
 import java.util.stream.LongStream;
 
-/** The seeds of a run, and how to see a failure again. */
+/** Selects the seeds of a simulation and runs them, adding the command that reproduces a failure to its message. */
 final class SimSeeds {
     private SimSeeds() {}
 
-    /** Fixed seeds from 1 on, so that two builds of one commit agree. */
+    /** Returns fixed seeds starting at 1, so that two builds of one commit have the same result. */
     static long[] forRun(int count) {
         Long only = Long.getLong("seed");
         return only != null
@@ -14,12 +14,14 @@ final class SimSeeds {
                 : LongStream.rangeClosed(1, Integer.getInteger("seeds", count)).toArray();
     }
 
-    /** Lives through a seed; a broken promise names it. */
+    /** Runs the simulation for one seed. A failure message includes the seed. */
     static SimWitness run(Class<?> simulation, long seed, SimBug bug) {
         return run(simulation, seed, new SimCluster(seed, bug));
     }
 
-    /** Lives through a seed with a node whose state is damaged; how many entries later it was found, or a negative number. */
+    /**
+     * Runs one seed with a corrupted node. Returns the number of log entries until detection, or a negative number if it was not detected.
+     */
     static long runDamaged(Class<?> simulation, long seed) {
         SimCluster cluster = SimCluster.withDamage(seed);
         run(simulation, seed, cluster);

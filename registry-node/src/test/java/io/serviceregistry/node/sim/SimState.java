@@ -12,7 +12,10 @@ import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The state of a node, with what may be wrong in it: an entry is worked off as a whole when it begins, and told command by command. */
+/**
+ * The state machine of a simulated node, with any injected bug. It applies all commands of an entry up front, and then returns their
+ * results one at a time.
+ */
 final class SimState implements ReplicatedState {
     private final SimNode node;
     private final SimParts parts;
@@ -28,7 +31,7 @@ final class SimState implements ReplicatedState {
         this.state = new RegistryState(image);
     }
 
-    /** The entry that comes next. */
+    /** Sets the entry that will be applied next. */
     void expect(Entry entry) {
         commands = entry.commands();
     }
@@ -82,17 +85,17 @@ final class SimState implements ReplicatedState {
         return state.image();
     }
 
-    /** A value in memory changes by itself. */
+    /** Corrupts one value of the in-memory state. */
     void damage() {
         state = new RegistryState(SimDamage.with(state.image(), 1));
     }
 
-    /** What the last entry was answered. */
+    /** Returns the results of the last entry's commands. */
     List<Result> results() {
         return answers.stream().map(Applied::result).toList();
     }
 
-    /** What each command of the last entry changed, told or not. */
+    /** Returns the change sets of each command of the last entry, including those not reported to listeners. */
     List<List<ChangeSet>> changes() {
         return changes.stream().map(List::copyOf).toList();
     }

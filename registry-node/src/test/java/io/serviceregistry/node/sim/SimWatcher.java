@@ -4,7 +4,7 @@ import io.serviceregistry.node.watch.WatchContent;
 import io.serviceregistry.node.watch.WatchContent.Changes;
 import io.serviceregistry.node.watch.WatchOutlet;
 
-/** Watches all that a node has, and looks whether it can already be seen there. */
+/** Watches all instances on a node, and checks that each change is already readable on that node when its event is sent. */
 record SimWatcher(SimNode node) implements WatchOutlet {
     @Override
     public boolean isReady() {

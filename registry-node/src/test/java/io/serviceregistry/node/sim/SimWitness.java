@@ -24,7 +24,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Sees everything from outside, and does not let a broken promise pass. */
+/** Observes all nodes and clients of a simulation, and fails the run if a guarantee is violated. */
 final class SimWitness {
     private static final Set<Rejection> OF_THE_REQUEST =
             Set.of(Rejection.REQUEST_TOO_OLD, Rejection.REQUEST_ID_REUSED, Rejection.TOO_MANY_REQUESTS_REMEMBERED);
@@ -49,7 +49,7 @@ final class SimWitness {
         this.leases = new SimLeaseWitness(cluster, graceMillis);
     }
 
-    /** A node applied an entry. */
+    /** Checks an entry that a node has applied against the entry and digest of the other nodes. */
     void applied(
             SimNode node, SimLogEntry entry, List<Result> results, List<List<ChangeSet>> changes, StateImage image) {
         int at = (int) entry.index() - 1;
@@ -69,7 +69,7 @@ final class SimWitness {
         }
     }
 
-    /** Another entry takes the place of one that a node took for committed. */
+    /** Returns the error to throw if an entry that a node considered committed is overwritten. */
     AssertionError overwritten(SimNode node, long index) {
         String promise = index <= acknowledgedIndex ? "AckedMeansDurable" : "SameDigestAtSameIndex";
         return new AssertionError(
@@ -77,9 +77,8 @@ final class SimWitness {
     }
 
     /**
-     * A node's state was found wrong, or right again. No node is ever wrong here but a damaged one; with only that one and one
-     * other to compare, nobody can tell which of them it is. One that was damaged, and started again since from beyond the last
-     * comparison, has to live with what it reported in its former life until the next.
+     * Checks a reported divergence for false alarms. Only the corrupted node may be flagged, unless no digest has a majority. If it has
+     * restarted from a snapshot beyond the checked index, the digest that it reported earlier still counts against it until the next check.
      */
     void judged(SimNode node, Optional<Divergence> found) {
         node.disturb();
@@ -134,19 +133,19 @@ final class SimWitness {
         }
     }
 
-    /** A number for what a client wants to happen once, however often and under whatever id it asks. */
+    /** Returns a new id for a client operation that must take effect at most once, regardless of retries and request ids. */
     long newOperation() {
         return ++lastOperation;
     }
 
-    /** A number that tells one submission of an operation from every other. */
+    /** Returns a new id that distinguishes one attempt of an operation from all others. */
     long newSubmission(long operation) {
         long submission = submissions++;
         operations.put(submission, operation);
         return submission;
     }
 
-    /** A node said that a submission is not in the log and never will be. */
+    /** Records that a node reported an attempt as not proposed, and checks that it is not in the log. */
     void notProposed(long submission) {
         if (logged.contains(submission)) {
             cluster.world().broken(new AssertionError("HonestErrors: what is in the log was said not to be"));
@@ -154,7 +153,7 @@ final class SimWitness {
         notProposed.add(submission);
     }
 
-    /** A client has an answer. */
+    /** Checks that a write acknowledged to a client is in the log at the reported position. */
     void acknowledged(RequestId request, Result result) {
         acknowledged++;
         Command command = commandAt(result);
@@ -171,7 +170,7 @@ final class SimWitness {
         sawIndex(result.position().logIndex());
     }
 
-    /** A holder has the answer to a renewal. */
+    /** Checks that a renewal acknowledged to a client is in the log at the reported position. */
     void renewed(long leaseId, Result result) {
         acknowledged++;
         if (!(commandAt(result) instanceof RenewLeases renewal)) {
@@ -203,12 +202,12 @@ final class SimWitness {
         return entryAt(result).commands().get(result.position().commandIndex()).command();
     }
 
-    /** Everything up to here was known to somebody outside. */
+    /** Returns the highest log index that any client has observed. */
     long acknowledgedIndex() {
         return acknowledgedIndex;
     }
 
-    /** A reader has its answer. */
+    /** Checks that a linearizable read returned the correct state at or above {@code floor}, the index observed before the read started. */
     void read(SimNode node, long floor, StateImage image) {
         reads++;
         if (image.logIndex() < floor) {
@@ -216,7 +215,7 @@ final class SimWitness {
                     + ", but " + floor + " was known before it began");
         }
         long digest = image.logIndex() == 0 ? 0 : digests.get((int) image.logIndex() - 1);
-        // A view of before the damage may be answered after it.
+        // A view from before the corruption may be returned after it.
         if (image.logIndex() > 0
                 && digest != image.digest()
                 && digest != cluster.damage().digestWithout(node, image)) {
@@ -232,7 +231,10 @@ final class SimWitness {
         }
     }
 
-    /** What a node would answer to a local read: all that was known somewhere as long ago as it says is in it. */
+    /**
+     * Checks the staleness that a node would report for a local read: its state must include everything that clients had observed that long
+     * ago.
+     */
     void readLocally(SimNode node) {
         OptionalLong ageMillis = node.ageMillis();
         if (ageMillis.isEmpty()) {
@@ -248,22 +250,24 @@ final class SimWitness {
         }
     }
 
-    /** A renewal arrived at a node. */
+    /** Records that a renewal has reached a node. */
     void renewalReached(SimNode node, long leaseId) {
         leases.renewalReached(node, leaseId);
     }
 
-    /** From now on a holder does all it should for a lease. */
+    /** Records that a client keeps renewing a lease from the given time on. */
     void triesSince(long leaseId, long nanos) {
         leases.triesSince(leaseId, nanos);
     }
 
-    /** From now on it does not. */
+    /** Records that a client has stopped renewing a lease. */
     void triesNoMore(long leaseId) {
         leases.triesSince(leaseId, SimLease.NEVER);
     }
 
-    /** What must hold when faults and holders have been gone for a while. */
+    /**
+     * Checks the final state, after faults and clients have been stopped for a while: all nodes have caught up and all leases have expired.
+     */
     void checkEnd() {
         SimNode leader = cluster.leader().orElseThrow(() -> new AssertionError("HealsAlone: nobody leads"));
         for (SimNode node : cluster.nodes()) {

@@ -5,16 +5,19 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Virtual time, chance from one seed, and everything that is going to happen. */
+/** The discrete-event core of the simulation: virtual time, seeded randomness, and the queue of scheduled events. */
 final class SimWorld {
     static final long MILLI = 1_000_000;
 
-    /** Something that stops, and whose doings end with it. */
+    /** A simulated process, which can be paused and whose scheduled events are discarded when it crashes. */
     interface Process {
-        /** Counts its lives: what an earlier life planned does not happen any more. */
+        /** Returns a counter that changes on every crash and start. Events scheduled by an earlier incarnation are discarded. */
         long life();
 
-        /** Until when it is stopped; what is due meanwhile happens then, in the order it was due. */
+        /**
+         * Returns the time until which the process is paused. Events due before then run at that time, in the order in which they were
+         * scheduled.
+         */
         long stoppedUntilNanos();
     }
 
@@ -35,17 +38,17 @@ final class SimWorld {
         return nowNanos;
     }
 
-    /** Plans something outside of all processes. */
+    /** Schedules a task that belongs to no process. */
     void after(long nanos, Runnable task) {
         events.add(new Event(nowNanos + nanos, order++, null, 0, task));
     }
 
-    /** Plans something that a process does, if it lives and once it runs. */
+    /** Schedules a task of a process. The task is delayed by a pause, and discarded by a crash. */
     void after(long nanos, Process process, Runnable task) {
         events.add(new Event(nowNanos + Math.max(0, nanos), order++, process, process.life(), task));
     }
 
-    /** Lets time pass. */
+    /** Advances virtual time, and runs the events that become due. */
     void run(long nanos) {
         long endNanos = nowNanos + nanos;
         for (Event next = events.peek(); next != null && next.atNanos() <= endNanos; next = events.peek()) {
@@ -71,22 +74,22 @@ final class SimWorld {
         }
     }
 
-    /** A promise is broken: ends the run, also when it is said where exceptions get lost. */
+    /** Fails the run after the current event. Use this where a thrown exception would be swallowed, such as in the callback of a future. */
     void broken(AssertionError how) {
         broken = broken == null ? how : broken;
     }
 
-    /** True once in so many times. */
+    /** Returns true with a probability of one in {@code times}. */
     boolean oneIn(int times) {
         return random.nextInt(times) == 0;
     }
 
-    /** A number below a bound. */
+    /** Returns a random number from 0 up to, but excluding, {@code bound}. */
     int below(int bound) {
         return random.nextInt(bound);
     }
 
-    /** A time between two, in nanoseconds, of times in milliseconds. */
+    /** Returns a random duration in nanoseconds, between two bounds given in milliseconds. */
     long between(long fromMillis, long toMillis) {
         return random.nextLong(fromMillis * MILLI, toMillis * MILLI);
     }

@@ -1,6 +1,6 @@
 /**
- * Whole clusters in one thread and virtual time: the real state, write path, leases and read barriers of several nodes over
- * a simulated log and network, with faults from a seed and invariants that are looked at all the time.
+ * Deterministic simulation of whole clusters, in one thread and in virtual time. It runs the real state machine, write path, lease expiry
+ * and read barrier over a simulated Raft log and network, injects faults from a seed, and checks invariants continuously.
  */
 @NullMarked
 package io.serviceregistry.node.sim;

@@ -5,7 +5,10 @@ import io.netty.pkitesting.X509Bundle;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Issues certificates for 127.0.0.1 and localhost, in memory. All authorities have the same name, and each has a key of its own. */
+/**
+ * An in-memory certificate authority that issues certificates for 127.0.0.1 and localhost. All root authorities have the same name, but
+ * different keys.
+ */
 public final class Authority {
     private final X509Bundle own;
 
@@ -17,7 +20,7 @@ public final class Authority {
         this.own = own;
     }
 
-    /** A root that may expire before the certificates that it issues. */
+    /** Returns a root authority with the given expiry, which may precede that of the certificates it issues. */
     public static Authority expiringAt(Instant expiry) throws Exception {
         return new Authority(valid().subject("CN=authority")
                 .setIsCertificateAuthority(true)
@@ -25,7 +28,7 @@ public final class Authority {
                 .buildSelfSigned());
     }
 
-    /** One that this one vouches for. */
+    /** Returns an intermediate authority signed by this one. */
     public Authority below() throws Exception {
         return new Authority(issue(valid().subject("CN=below").setIsCertificateAuthority(true)));
     }
@@ -42,7 +45,7 @@ public final class Authority {
         return request.buildIssuedBy(own);
     }
 
-    /** For a server and client with these names; a test may spoil it. */
+    /** Returns a builder for a valid server and client certificate with the given URI names. A test may modify it to make it invalid. */
     public static CertificateBuilder request(String... uris) throws Exception {
         CertificateBuilder request = valid().subject("CN=leaf")
                 .addSanDnsName("localhost")

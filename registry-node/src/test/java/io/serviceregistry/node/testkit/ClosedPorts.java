@@ -8,16 +8,16 @@ import java.net.ServerSocket;
 import java.time.Duration;
 
 /**
- * For tests that listen where a server has listened a moment ago.
+ * Lets a test wait for the port of a server that has just stopped, before binding to it again.
  *
- * <p>A gRPC server says that it has ended before its port is free: Java closes a channel that a selector knows only at that selector's
- * next turn ({@code ServerSocketChannelImpl.implCloseNonBlockingMode}). The port must also come from {@code FreePorts}, or the kernel may
- * give it to another in the meantime.
+ * <p>A gRPC server reports termination before its port is free, because Java closes a channel registered with a selector only at that
+ * selector's next select ({@code ServerSocketChannelImpl.implCloseNonBlockingMode}). The port must come from {@code FreePorts}, or the
+ * kernel may assign it to another socket meanwhile.
  */
 public final class ClosedPorts {
     private ClosedPorts() {}
 
-    /** Waits until this port of the loopback can be listened at. */
+    /** Blocks until the given loopback port can be bound. */
     public static void awaitFree(int port) {
         await("port " + port + " is free")
                 .pollDelay(Duration.ZERO)

@@ -12,12 +12,12 @@ import io.serviceregistry.node.core.view.CatalogView;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The catalog as a watcher knows it: built from change sets alone. Checks that they explain the state, step by step. */
+/** Rebuilds the catalog from change sets alone, as a watcher would, and checks after each command that it equals the real state. */
 public final class ExplainedCatalog {
     private final SortedMap<InstanceKey, InstanceView> instances = new TreeMap<>();
     private long revision;
 
-    /** Takes in what a command came to and compares with the state after it. */
+    /** Applies the changes of one command, and compares the rebuilt catalog with the state after that command. */
     public void follow(Applied applied, StateImage after) {
         ChangeSet changes = applied.changes();
         if (changes != null) {
@@ -49,7 +49,7 @@ public final class ExplainedCatalog {
         instances.put(change.key(), after);
     }
 
-    /** All instances of a state as readers see them. */
+    /** Returns all instances of a state, as they appear to readers. */
     public static SortedMap<InstanceKey, InstanceView> catalog(StateImage image) {
         CatalogView view = new CatalogView(image);
         SortedMap<InstanceKey, InstanceView> catalog = new TreeMap<>();

@@ -22,30 +22,33 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/** Values that tests start from. Instances are named "service/instance", all in the namespace "default". */
+/**
+ * Factory methods for the values and commands used in tests. Instances are named "service/instance", and are all in the namespace
+ * "default".
+ */
 public final class Fixtures {
     public static final long TTL_MILLIS = 15_000;
     public static final long REMOVE_AFTER_MILLIS = 60_000;
 
     private Fixtures() {}
 
-    /** The service of a name. */
+    /** Returns the key of a service in the default namespace. */
     public static ServiceKey service(String name) {
         return new ServiceKey("default", name);
     }
 
-    /** The instance "service/instance". */
+    /** Returns the key of the instance named "service/instance". */
     public static InstanceKey key(String path) {
         int slash = path.indexOf('/');
         return new InstanceKey(service(path.substring(0, slash)), path.substring(slash + 1));
     }
 
-    /** An instance that is up, with the usual lease. */
+    /** Returns the spec of an instance that is up, with the default TTL and removal delay. */
     public static InstanceSpec spec(String path) {
         return spec(path, TTL_MILLIS, REMOVE_AFTER_MILLIS);
     }
 
-    /** An instance that is up, with a lease of its own kind. */
+    /** Returns the spec of an instance that is up, with the given TTL and removal delay. */
     public static InstanceSpec spec(String path, long ttlMillis, long removeAfterMillis) {
         return InstanceSpec.builder(key(path))
                 .endpoints(List.of(new Endpoint("http", "http://10.0.0.7:8080")))
@@ -57,22 +60,22 @@ public final class Fixtures {
                 .build();
     }
 
-    /** The same instance in another zone; empty means in none. */
+    /** Returns a copy of the spec in the given zone; an empty string means no zone. */
     public static InstanceSpec inZone(String zone, InstanceSpec spec) {
         return spec.toBuilder().zone(zone).build();
     }
 
-    /** Metadata of one pair. */
+    /** Returns metadata with a single entry. */
     public static SortedMap<String, String> metadata(String key, String value) {
         return new TreeMap<>(java.util.Map.of(key, value));
     }
 
-    /** A check without output. */
+    /** Returns a health check with no output. */
     public static Check check(String name, CheckStatus status) {
         return new Check(name, status, "");
     }
 
-    /** A probe of the first endpoint with a secret; a healthy instance has passed it after 2.5 s. */
+    /** Returns an HTTP probe of the first endpoint with a secret header. A healthy instance passes it within 2.5 s. */
     public static Probe probe(String path) {
         return new Probe(
                 Probe.Kind.HTTP,
@@ -89,59 +92,59 @@ public final class Fixtures {
                 3);
     }
 
-    /** A check that the cluster runs. */
+    /** Returns a health check whose probe is run by the cluster. */
     public static Check probed(String name, CheckStatus status, Probe probe, long removeAfterMillis) {
         return new Check(name, status, "", probe, removeAfterMillis, Check.UNDATED);
     }
 
-    /** A result of a check, whoever holds the lease. */
+    /** Returns a command that reports a check result, regardless of the instance's lease. */
     public static ReportCheck report(String path, String name, CheckStatus status, String output) {
         return new ReportCheck(key(path), UpdateInstance.ANY, name, status, output, null);
     }
 
-    /** A registration that takes the instance over. */
+    /** Returns an unconditional registration of the named instance, which replaces any existing one. */
     public static RegisterInstance register(String path) {
         return register(spec(path));
     }
 
-    /** A registration that takes the instance over. */
+    /** Returns an unconditional registration of the spec, which replaces any existing instance. */
     public static RegisterInstance register(InstanceSpec spec) {
         return new RegisterInstance(spec, Condition.NONE, 0);
     }
 
-    /** A registration that is refused when the instance is there. */
+    /** Returns a registration that is rejected if the instance exists. */
     public static RegisterInstance registerIfAbsent(String path) {
         return new RegisterInstance(spec(path), Condition.IF_ABSENT, 0);
     }
 
-    /** A registration by the holder of a former lease. */
+    /** Returns a re-registration that is conditional on the client's previous lease. */
     public static RegisterInstance registerAgain(String path, long previousLeaseId) {
         return new RegisterInstance(spec(path), Condition.PREVIOUS_LEASE, previousLeaseId);
     }
 
-    /** A renewal of leases, in whatever order. */
+    /** Returns a command that renews the given leases, which need not be sorted. */
     public static RenewLeases renew(long... leaseIds) {
         return new RenewLeases(LongStream.of(leaseIds).sorted().distinct().toArray());
     }
 
-    /** An update of the status alone. */
+    /** Returns an update that changes only the status. */
     public static UpdateInstance updateStatus(String path, long leaseId, Status status) {
         return new UpdateInstance(
                 key(path), leaseId, UpdateInstance.ANY, status, null, null, UpdateInstance.KEEP_WEIGHT);
     }
 
-    /** An update of the metadata alone, to one pair. */
+    /** Returns an update that only replaces the metadata with a single entry. */
     public static UpdateInstance updateMetadata(String path, long leaseId, String key, String value) {
         return new UpdateInstance(
                 key(path), leaseId, UpdateInstance.ANY, null, metadata(key, value), null, UpdateInstance.KEEP_WEIGHT);
     }
 
-    /** An update of the weight alone. */
+    /** Returns an update that changes only the weight. */
     public static UpdateInstance updateWeight(String path, long leaseId, int weight) {
         return new UpdateInstance(key(path), leaseId, UpdateInstance.ANY, null, null, null, weight);
     }
 
-    /** An update of the checks alone, whoever holds the lease. */
+    /** Returns an update that changes only the health checks, regardless of the instance's lease. */
     public static UpdateInstance updateChecks(String path, Check... checks) {
         return new UpdateInstance(
                 key(path),
@@ -153,27 +156,27 @@ public final class Fixtures {
                 UpdateInstance.KEEP_WEIGHT);
     }
 
-    /** A removal by the holder of a lease. */
+    /** Returns a deregistration that is conditional on the given lease. */
     public static DeregisterInstance deregister(String path, long leaseId) {
         return new DeregisterInstance(key(path), leaseId);
     }
 
-    /** An override that stays. */
+    /** Returns a command that sets a permanent status override on an instance. */
     public static SetOverride override(String path, Status status) {
         return override(path, status, 0);
     }
 
-    /** An override of a scope that stays. */
+    /** Returns a command that sets a permanent status override on a scope. */
     public static SetOverride override(OverrideScope scope, Status status) {
         return new SetOverride(scope, status, "maintenance", "operator", 0);
     }
 
-    /** The scope of a zone. */
+    /** Returns the override scope of a zone in the default namespace. */
     public static OverrideScope zone(String name) {
         return OverrideScope.of(new ZoneKey("default", name));
     }
 
-    /** An override that ends by itself after a time; 0 means never. */
+    /** Returns a command that sets a status override that expires after the given time, or never if that is 0. */
     public static SetOverride override(String path, Status status, long expiresAfterMillis) {
         return new SetOverride(OverrideScope.of(key(path)), status, "maintenance", "operator", expiresAfterMillis);
     }

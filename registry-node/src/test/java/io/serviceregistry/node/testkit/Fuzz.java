@@ -12,22 +12,25 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
- * The law of every reader: whatever became of good input, it is taken or refused by the reader's own exception, in bounded memory,
- * and the reader comes to an end. Longer with {@code -Dseeds=N}.
+ * Fuzzes a parser with mutations of a valid input. The parser must accept each input or reject it with its own exception, use bounded
+ * memory, and terminate. Run more seeds with {@code -Dseeds=N}.
  */
 public final class Fuzz {
     private static final int SEEDS = 5;
     private static final int INPUTS = 100;
 
-    /** A hang, on any machine: a seed takes milliseconds. */
+    /** Timeout that indicates a hang on any machine, because a seed normally takes milliseconds. */
     private static final Duration FOR_EVER = Duration.ofMinutes(5);
 
-    /** Garbage and classes included. Inputs have a quarter of a MiB at most; a length that is believed asks for up to 2 GiB. */
+    /**
+     * Maximum bytes allocated per input, including garbage and class loading. Inputs have at most 256 KiB, but a parser that trusts a
+     * length field may allocate up to 2 GiB.
+     */
     private static final long MAX_ALLOCATED = 64 << 20;
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    /** The refusal of a reader that has an answer to everything: nobody can throw it. */
+    /** The expected exception type for a parser that must accept every input. It cannot be instantiated. */
     public static final class NoRefusal extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Callers, tokens and gates for tests. */
+/** Factory methods for callers, tokens, grants and admission control in tests. */
 public final class Gates {
     public static final String ADDRESS = "10.0.0.9";
     public static final AuthConfig OPEN = new AuthConfig(false, Optional.empty(), Optional.empty());
@@ -38,7 +38,7 @@ public final class Gates {
 
     private Gates() {}
 
-    /** Of a registry that has never used rights. */
+    /** Returns the admission control of a registry that has never enforced access control. */
     public static AdmissionControl open(Readiness readiness) {
         Views views = new Views(new CatalogView(StateImage.empty()), Runnable::run);
         return new AdmissionControl(
@@ -61,12 +61,12 @@ public final class Gates {
         return new Caller(ADDRESS, budget, Credentials.NONE);
     }
 
-    /** The same token for the same name. */
+    /** Returns a deterministic token for the given name. */
     public static String token(String name) {
         return "reg_" + name + '_' + TokenText.hash(name);
     }
 
-    /** Of that name, with another secret. */
+    /** Returns a token with the given name but a wrong secret. */
     public static String wrongToken(String name) {
         return "reg_" + name + '_' + "0".repeat(64);
     }
@@ -79,12 +79,12 @@ public final class Gates {
         return new Identity(List.of(), Identity.TOKEN + name, hash(name), ADDRESS);
     }
 
-    /** Makes the token of a name, or changes its rules. */
+    /** Returns a command that creates the named token, or replaces its rules. */
     public static SetGrant grant(String name, Rule... rules) {
         return new SetGrant(Identity.TOKEN + name, List.of(rules), null, null, hash(name));
     }
 
-    /** In the default namespace. */
+    /** Returns a rule that permits one verb on a service in the default namespace. */
     public static Rule rule(Verb verb, String service) {
         return new Rule(List.of(verb), "default", service);
     }
@@ -97,7 +97,7 @@ public final class Gates {
         return by(new Identity(List.of("operator:root"), "", "", ADDRESS), command);
     }
 
-    /** Sends a token with each call; none when it is empty. */
+    /** Returns an interceptor that sends the bearer token with each call, or no token if it is empty. */
     public static ClientInterceptor showing(String token) {
         Metadata headers = new Metadata();
         if (!token.isEmpty()) {

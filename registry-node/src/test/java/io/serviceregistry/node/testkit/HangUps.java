@@ -6,16 +6,19 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Stands in for a node that is down, and counts who dials: hangs up on every connection at once. */
+/** A stand-in for a node that is down: closes every connection immediately, and counts the connection attempts. */
 public final class HangUps implements AutoCloseable {
-    /** By itself gRPC takes more than ten minutes to dial so often: its pauses grow from a second to two minutes. */
+    /**
+     * A number of connection attempts that gRPC alone needs over ten minutes to reach, because its backoff grows from one second to two
+     * minutes.
+     */
     public static final int MORE_THAN_GRPC_DIALS = 16;
 
     private final ServerSocket listener = new ServerSocket();
     private final AtomicInteger dials = new AtomicInteger();
     private final Thread taker = new Thread(this::take, "hang-ups");
 
-    /** Listens on a port of the loopback, as soon as the node has let go of it. */
+    /** Listens on a loopback port, as soon as the stopped node has released it. */
     public HangUps(int port) throws IOException {
         ClosedPorts.awaitFree(port);
         listener.setReuseAddress(true);
@@ -24,7 +27,7 @@ public final class HangUps implements AutoCloseable {
         taker.start();
     }
 
-    /** How many connections were made. */
+    /** Returns the number of connections accepted so far. */
     public int dials() {
         return dials.get();
     }
@@ -36,11 +39,11 @@ public final class HangUps implements AutoCloseable {
                 dials.incrementAndGet();
             }
         } catch (IOException e) {
-            // It listens no more.
+            // The server socket was closed.
         }
     }
 
-    /** The port is free when this returns. */
+    /** Stops listening. The port is free when this method returns. */
     @Override
     public void close() throws IOException, InterruptedException {
         listener.close();

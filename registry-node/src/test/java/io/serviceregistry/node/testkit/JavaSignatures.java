@@ -16,18 +16,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What programs can compile and link against, a line for each thing: public types, what they are, their constructors, methods
- * and fields. Inherited members count for the type that has them, so that one may move to a supertype.
+ * Lists a public Java API, with one line per type, supertype, constructor, method and field. Inherited members are listed under the
+ * inheriting type, so a member can move to a supertype without changing the list.
  */
 public final class JavaSignatures {
-    /** Begins the lines that may not become more: whoever implements the type would have to write another method. */
+    /** Prefix of the lines for abstract methods. No such line may be added, because existing implementations would lack the method. */
     public static final String TO_IMPLEMENT = "implement ";
 
     private static final String OURS = "io.serviceregistry.";
 
     private JavaSignatures() {}
 
-    /** Those of the public types of a package and the packages below it, as far as they are wanted. */
+    /** Returns the signatures of the public types in a package and its subpackages that match the filter. */
     public static SortedSet<String> of(String packageName, Predicate<Class<?>> wanted) {
         SortedSet<String> lines = new TreeSet<>();
         for (JavaClass each : new ClassFileImporter()

@@ -28,9 +28,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registry driven by its log, entry by entry, at the registry time of the test.
+ * Drives a registry state machine one log entry at a time, with registry time controlled by the test.
  *
- * <p>Whatever a test does with it, the invariants and the laws of changes are checked after each entry.
+ * <p>After each entry, it checks the state invariants and that the reported changes match the state.
  */
 public final class LoggedRegistry {
     private RegistryState state = new RegistryState(StateImage.empty());
@@ -39,12 +39,12 @@ public final class LoggedRegistry {
     private long logIndex;
     private List<Change> lastChanges = List.of();
 
-    /** A registry whose first leader leads for so long already that its grace is over. */
+    /** Returns a registry with default settings whose first leader is past its grace period. */
     public static LoggedRegistry started() {
         return started(ClusterSettings.DEFAULT);
     }
 
-    /** Such a registry with settings of its own. */
+    /** Returns a registry with the given settings whose first leader is past its grace period. */
     public static LoggedRegistry started(ClusterSettings settings) {
         LoggedRegistry registry = new LoggedRegistry();
         registry.apply(new AdoptSettings(settings));
@@ -53,9 +53,9 @@ public final class LoggedRegistry {
         return registry;
     }
 
-    // The log.
+    // Applying log entries.
 
-    /** Applies an entry; the header is the caller's. */
+    /** Applies an entry with the given header and commands. */
     public List<Applied> apply(EntryHeader header, List<LoggedCommand> commands) {
         state.beginEntry(header);
         term = header.term();
@@ -74,7 +74,7 @@ public final class LoggedRegistry {
         return applied;
     }
 
-    /** Applies one entry of these commands; registry time stands still. */
+    /** Applies the commands in one entry, without advancing registry time. */
     public List<Outcome> applyTogether(Command... commands) {
         List<LoggedCommand> logged =
                 List.of(commands).stream().map(LoggedCommand::internal).toList();
@@ -83,23 +83,23 @@ public final class LoggedRegistry {
                 .toList();
     }
 
-    /** Applies an entry of one command; registry time stands still. */
+    /** Applies one command in its own entry, without advancing registry time. */
     public Outcome apply(Command command) {
         return applyTogether(command).get(0);
     }
 
-    /** Applies an entry of one command of a client's request. */
+    /** Applies one command with a client's request id. */
     public Applied request(RequestId request, Command command) {
         return request(request, LoggedCommand.NO_LIMIT, command);
     }
 
-    /** Applies an entry of one command of a client's request that is only good until a registry time. */
+    /** Applies one command with a client's request id and a deadline in registry time. */
     public Applied request(RequestId request, long notAfterMillis, Command command) {
         return apply(nextHeader(timeMillis()), List.of(new LoggedCommand(request, notAfterMillis, command)))
                 .get(0);
     }
 
-    /** Lets registry time pass, by entries of a second or less that hold nothing. */
+    /** Advances registry time by applying empty entries of at most one second each. */
     public void advance(long millis) {
         for (long left = millis; left > 0; left -= RegistryState.MAX_TIME_STEP_MILLIS) {
             apply(
@@ -108,35 +108,35 @@ public final class LoggedRegistry {
         }
     }
 
-    /** The header of the next entry of the present leader. */
+    /** Returns the header of the current leader's next entry. */
     public EntryHeader nextHeader(long timeMillis) {
         return new EntryHeader(term, logIndex + 1, term, timeMillis);
     }
 
-    /** Another leader begins its term. */
+    /** Simulates a leader change, including the entry that starts the new term. */
     public void changeLeader() {
         changeLeaderSilently();
         apply(new BeginTerm(term));
     }
 
-    /** Another leader is elected; its first entry is still to come. */
+    /** Simulates the election of a new leader that has not written its first entry yet. */
     public void changeLeaderSilently() {
         term++;
     }
 
-    /** The node restarts from a snapshot of this moment. */
+    /** Simulates a restart from a snapshot of the current state. */
     public void restart() {
         state = new RegistryState(state.image());
     }
 
-    // What clients and the leader do.
+    // Actions of clients and of the leader.
 
-    /** Registers an instance, which must succeed. */
+    /** Registers the named instance, asserts success, and returns its lease. */
     public LeaseRef register(String path) {
         return register(Fixtures.register(path));
     }
 
-    /** Registers an instance, which must succeed. */
+    /** Applies a registration, asserts success, and returns its lease. */
     public LeaseRef register(RegisterInstance command) {
         Outcome outcome = apply(command);
         assertThat(outcome).isInstanceOf(Outcome.Registered.class);
@@ -152,23 +152,23 @@ public final class LoggedRegistry {
         return refs;
     }
 
-    /** Renews leases. */
+    /** Renews the given leases and returns the outcome. */
     public Outcome.Renewed renew(LeaseRef... leases) {
         long[] ids = List.of(leases).stream().mapToLong(LeaseRef::id).toArray();
         return (Outcome.Renewed) apply(Fixtures.renew(ids));
     }
 
-    /** The leader proposes the expiry of these leases as it saw them. */
+    /** Applies the leader's expiry command for these leases, with the renewal counts that it observed. */
     public void expire(LeaseRef... seen) {
         expire(List.of(seen));
     }
 
-    /** The leader proposes the expiry of these leases as it saw them. */
+    /** Applies the leader's expiry command for these leases, with the renewal counts that it observed. */
     public void expire(List<LeaseRef> seen) {
         apply(new ExpireLeases(term, seen));
     }
 
-    /** The leader proposes the expiry of every lease as it is; apply decides. */
+    /** Applies an expiry command for all leases. The state machine expires only those that are due. */
     public void expireAll() {
         List<LeaseRef> seen = state.image().leases().values().stream()
                 .map(lease -> new LeaseRef(lease.id(), lease.renewals()))
@@ -176,40 +176,40 @@ public final class LoggedRegistry {
         expire(seen);
     }
 
-    /** The leader ends what is due. */
+    /** Applies the leader's command that expires due status overrides, self-preservation periods and grants. */
     public void endDue() {
         apply(new EndDue(term));
     }
 
-    // What can be seen.
+    // Queries of the state.
 
-    /** An instance; null when it is not there. */
+    /** Returns the named instance, or null if it does not exist. */
     public @Nullable InstanceView find(String path) {
         return view().find(Fixtures.key(path)).orElse(null);
     }
 
-    /** An instance that is there. */
+    /** Returns the named instance, which must exist. */
     public InstanceView instance(String path) {
         return view().find(Fixtures.key(path)).orElseThrow();
     }
 
-    /** The effective status of an instance that is there. */
+    /** Returns the effective status of the named instance, which must exist. */
     public EffectiveStatus status(String path) {
         return instance(path).status();
     }
 
-    /** The lease as it is now. */
+    /** Returns a reference to the lease with its current renewal count. */
     public LeaseRef seen(LeaseRef lease) {
         Lease now = lease(lease);
         return new LeaseRef(now.id(), now.renewals());
     }
 
-    /** A lease that is there. */
+    /** Returns the referenced lease, which must exist. */
     public Lease lease(LeaseRef lease) {
         return view().findLease(lease.id()).orElseThrow();
     }
 
-    /** The ids of the instances in healthy answers. */
+    /** Returns the ids of the service's instances that a query for healthy instances returns. */
     public List<String> healthy(String service) {
         return view().instancesOf(Fixtures.service(service)).stream()
                 .filter(InstanceView::answersAsHealthy)
@@ -217,37 +217,35 @@ public final class LoggedRegistry {
                 .toList();
     }
 
-    /** True while the storm governor holds a service. */
+    /** Returns true while the service is under self-preservation. */
     public boolean holds(String service) {
         return view().holds(Fixtures.service(service));
     }
 
-    /** What the last entry changed. */
+    /** Returns the instance changes of the last applied entry. */
     public List<Change> lastChanges() {
         return lastChanges;
     }
 
-    /** The state of this moment. */
+    /** Returns an immutable image of the current state. */
     public StateImage image() {
         return state.image();
     }
 
-    /** The state digest. */
     public long digest() {
         return state.digest();
     }
 
-    /** The revision. */
     public long revision() {
         return state.image().revision();
     }
 
-    /** The registry time. */
+    /** Returns the current registry time. */
     public long timeMillis() {
         return state.image().timeMillis();
     }
 
-    /** The present term. */
+    /** Returns the current Raft term. */
     public long term() {
         return term;
     }

@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** Marks a cluster test that runs only in a long lane of CI, or with {@code -Dcluster -Dgroups=long-form}. */
+/** Marks a slow cluster test, which runs only in the long CI jobs or with {@code -Dcluster -Dgroups=long-form}. */
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("long-form")

@@ -6,13 +6,12 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * Virtual time: stands still until a test moves it, and runs on the way what was planned for the times it passes. One
- * thread.
+ * A virtual clock that advances only when a test moves it, running scheduled tasks as their time passes. Not thread-safe.
  *
- * <p>Monotonic time starts below zero, because a monotonic clock may: whoever takes zero for «never» is found out.
+ * <p>Monotonic time starts below zero, as a real monotonic clock may, to expose code that treats zero as "never".
  */
 public final class ManualClock implements Clock, Timeline {
-    /** Where a new clock stands. */
+    /** The initial monotonic time of a new clock. */
     public static final long START_NANOS = -Duration.ofHours(1).toNanos();
 
     private record Planned(long atNanos, long order, Runnable task) {}
@@ -42,7 +41,7 @@ public final class ManualClock implements Clock, Timeline {
         planned.add(new Planned(Math.max(nanos, nowNanos), order++, task));
     }
 
-    /** Moves time, and runs what becomes due, in its order. */
+    /** Advances the clock, and runs the tasks that become due in order. */
     public void advance(Duration duration) {
         long endNanos = nowNanos + duration.toNanos();
         for (Planned next = planned.peek(); next != null && next.atNanos() <= endNanos; next = planned.peek()) {
@@ -53,12 +52,12 @@ public final class ManualClock implements Clock, Timeline {
         nowNanos = endNanos;
     }
 
-    /** Runs what is due at this moment. */
+    /** Runs the tasks that are due now, without advancing the clock. */
     public void runReady() {
         advance(Duration.ZERO);
     }
 
-    /** Moves time and runs nothing, as a stopped process sees it: what was due is late. */
+    /** Advances the clock without running tasks, which simulates a process pause after which due tasks run late. */
     public void jump(Duration duration) {
         nowNanos += duration.toNanos();
     }

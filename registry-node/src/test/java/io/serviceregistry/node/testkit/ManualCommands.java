@@ -7,11 +7,11 @@ import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 
-/** Commands as a caller of the write path would bring them. */
+/** Factory methods for the commands that tests submit to the write path. */
 public final class ManualCommands {
     private ManualCommands() {}
 
-    /** An instance of service «pay». */
+    /** Returns the spec of an instance of the service "pay". */
     public static InstanceSpec spec(String instanceId, long ttlMillis, long removeAfterMillis) {
         return InstanceSpec.builder(InstanceKey.of("default", "pay", instanceId))
                 .weight(1)
@@ -20,18 +20,18 @@ public final class ManualCommands {
                 .build();
     }
 
-    /** The registration of an instance of service «pay», whoever holds it now. */
+    /** Returns an unconditional registration of an instance of the service "pay". */
     public static RegisterInstance register(String instanceId, long ttlMillis, long removeAfterMillis) {
         return new RegisterInstance(spec(instanceId, ttlMillis, removeAfterMillis), Condition.NONE, 0);
     }
 
-    /** A registration that may be repeated without harm. */
+    /** Returns a registration with a request id, which is safe to retry. */
     public static LoggedCommand repeatable(String instanceId, long sequence) {
         RequestId request = new RequestId("client", sequence, 1, RequestId.ISSUED_UNKNOWN);
         return new LoggedCommand(request, LoggedCommand.NO_LIMIT, register(instanceId, 10_000, 10_000));
     }
 
-    /** A registration that must not be repeated. */
+    /** Returns a registration without a request id, which must not be retried if its outcome is unknown. */
     public static LoggedCommand once(String instanceId) {
         return LoggedCommand.internal(register(instanceId, 10_000, 10_000));
     }

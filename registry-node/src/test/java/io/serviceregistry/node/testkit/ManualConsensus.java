@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A node's place in the cluster, as a test says. */
+/** A fake view of a node's Raft state, controlled by the test. */
 public final class ManualConsensus implements ConsensusView {
     private final String nodeId;
     private long term;
@@ -19,13 +19,13 @@ public final class ManualConsensus implements ConsensusView {
     private long commitIndex;
     private Optional<SortedSet<String>> voters;
 
-    /** A follower of nobody at term 0. */
+    /** Creates a follower at term 0 with no known leader. */
     public ManualConsensus(String nodeId, String... voters) {
         this.nodeId = nodeId;
         this.voters = Optional.of(new TreeSet<>(List.of(voters)));
     }
 
-    /** This node leads the term, and an entry of the term is committed. */
+    /** Makes this node the ready leader of a term, with an entry of that term committed. */
     public ManualConsensus leads(long newTerm) {
         elected(newTerm);
         ready = true;
@@ -33,7 +33,7 @@ public final class ManualConsensus implements ConsensusView {
         return this;
     }
 
-    /** This node leads the term, which nothing shows yet in the log. */
+    /** Makes this node the leader of a term, with no entry of that term committed yet. */
     public ManualConsensus elected(long newTerm) {
         term = newTerm;
         role = Role.LEADER;
@@ -42,7 +42,7 @@ public final class ManualConsensus implements ConsensusView {
         return this;
     }
 
-    /** This node follows a leader, or nobody. */
+    /** Makes this node a follower of the given leader, or of no known leader if that is null. */
     public ManualConsensus follows(@Nullable String leader, long newTerm) {
         term = newTerm;
         role = Role.FOLLOWER;
@@ -51,7 +51,7 @@ public final class ManualConsensus implements ConsensusView {
         return this;
     }
 
-    /** The library changes the role of a deposed leader before its term. */
+    /** Changes the role to follower but leaves the term, as Ratis briefly does for a deposed leader. */
     public void losesItsRole() {
         role = Role.FOLLOWER;
     }
@@ -64,12 +64,12 @@ public final class ManualConsensus implements ConsensusView {
         commitIndex = index;
     }
 
-    /** This node's state counts as wrong from now on, or as right. */
+    /** Sets whether this node's state is trusted or has diverged. */
     public void isTrusted(boolean now) {
         trusted = now;
     }
 
-    /** The membership begins to change. */
+    /** Starts a membership change, during which there is no committed set of voters. */
     public void membershipChanges() {
         voters = Optional.empty();
     }

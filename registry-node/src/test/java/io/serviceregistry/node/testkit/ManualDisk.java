@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** A disk, and the followers' disks, that come as far as a test says. */
+/** A fake of the disk progress of a node and its followers, controlled by the test. */
 public final class ManualDisk implements NodeDisk {
     private final Map<String, Long> acknowledged = new TreeMap<>();
     private final List<String> handOvers = new ArrayList<>();
@@ -16,32 +16,32 @@ public final class ManualDisk implements NodeDisk {
     private DiskProgress progress = DiskProgress.NONE;
     private boolean open = true;
 
-    /** So much was given to the log, of which so much is on the disk. */
+    /** Sets how far the log has been appended, and how far it has been flushed to disk. */
     public void log(long appended, long flushed) {
         progress = new DiskProgress(appended, flushed, progress.votesBegun(), progress.votesWritten());
     }
 
-    /** So often term and vote were to be written, and are. */
+    /** Sets how many writes of the term and vote have started, and how many have completed. */
     public void votes(long begun, long written) {
         progress = new DiskProgress(progress.logAppended(), progress.logFlushed(), begun, written);
     }
 
-    /** A follower has this much on its disk: the node leads. */
+    /** Sets the log index that a follower has acknowledged, which implies that this node is the leader. */
     public void follower(String id, long index) {
         acknowledged.put(id, index);
     }
 
-    /** The log is not open any more. */
+    /** Simulates a closed log, for which reading the progress throws. */
     public void close() {
         open = false;
     }
 
-    /** How attempts to hand over will end. */
+    /** Sets the future that later leadership transfers return. */
     public void answerHandOversWith(CompletableFuture<Void> next) {
         answer = next;
     }
 
-    /** To whom leadership was to be handed. */
+    /** Returns the targets of all leadership transfers attempted so far. */
     public List<String> handOvers() {
         return handOvers;
     }

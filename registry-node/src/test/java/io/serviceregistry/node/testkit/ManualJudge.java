@@ -3,24 +3,24 @@ package io.serviceregistry.node.testkit;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.replication.StateJudge;
 
-/** Judges a node's state as a test says; hears nothing. */
+/** A fake state verifier that is controlled by the test and ignores applied entries. */
 public final class ManualJudge implements StateJudge {
     private volatile boolean trusted = true;
     private volatile long agreedIndex;
 
-    /** Every state is found right at once. */
+    /** Returns a verifier that treats every log index as already verified. */
     public static ManualJudge content() {
         ManualJudge judge = new ManualJudge();
         judge.agreedAt(Long.MAX_VALUE);
         return judge;
     }
 
-    /** The state counts as right from now on, or as wrong. */
+    /** Sets whether the state is trusted or has diverged. */
     public void trusts(boolean now) {
         trusted = now;
     }
 
-    /** The state was found right at an index. */
+    /** Sets the last log index at which the state matched the majority's. */
     public void agreedAt(long index) {
         agreedIndex = index;
     }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Other nodes that answer when, and what, a test says. */
+/** A fake peer transport that records requests, and lets the test decide when and how each one completes. */
 public final class ManualPeers implements Peers {
-    /** A question that was asked, and its answer to be given. */
+    /** A recorded request to a peer, and the future through which the test responds. */
     public record Asked<Q, A>(String nodeId, Q question, CompletableFuture<A> answer) {}
 
     private final List<Asked<List<ForwardedCommand>, List<ForwardedOutcome>>> forwards = new ArrayList<>();
@@ -17,22 +17,22 @@ public final class ManualPeers implements Peers {
     private final List<Asked<String, Long>> terms = new ArrayList<>();
     private final List<Asked<Long, OptionalLong>> digests = new ArrayList<>();
 
-    /** The batches forwarded so far. */
+    /** Returns the batches of commands forwarded so far. */
     public List<Asked<List<ForwardedCommand>, List<ForwardedOutcome>>> forwards() {
         return forwards;
     }
 
-    /** The questions for a commit index so far, with the terms they named. */
+    /** Returns the read index requests so far, each with its term. */
     public List<Asked<Long, ReadIndexAnswer>> readIndexes() {
         return readIndexes;
     }
 
-    /** The questions for a term so far. */
+    /** Returns the requests for a peer's current term so far. */
     public List<Asked<String, Long>> terms() {
         return terms;
     }
 
-    /** The questions for a state digest so far, with the log indices they named. */
+    /** Returns the state digest requests so far, each with its log index. */
     public List<Asked<Long, OptionalLong>> digests() {
         return digests;
     }

@@ -4,17 +4,17 @@ import io.serviceregistry.node.core.access.Rights;
 import io.serviceregistry.node.service.Readiness;
 import java.util.Optional;
 
-/** Whether a node can be answered from, as a test says: it can, unless said otherwise. */
+/** A fake of a node's readiness to serve, controlled by the test. Initially ready. */
 public final class ManualReadiness implements Readiness {
     private volatile Optional<String> notReadyReason = Optional.empty();
     private volatile Optional<String> divergence = Optional.empty();
 
-    /** The node has not caught up, and says so in these words; empty: it has. */
+    /** Sets the reason why the node is not ready, or makes it ready if the reason is empty. */
     public void notReady(Optional<String> reason) {
         notReadyReason = reason;
     }
 
-    /** The node's state is found wrong. */
+    /** Marks the node's state as diverged, with the given description. */
     public void diverges(String how) {
         divergence = Optional.of(how);
     }

@@ -20,7 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A log of one node: keeps what is proposed until a test commits it, loses it or refuses it. */
+/** A fake single-node log that holds each proposal until the test commits, loses or rejects it. */
 public final class ManualReplicator implements Replicator {
     private record Proposal(Entry entry, CompletableFuture<List<Result>> results) {}
 
@@ -32,22 +32,22 @@ public final class ManualReplicator implements Replicator {
     private int commandBytes = 100;
     private long index;
 
-    /** A log whose views completes its waiters at once. */
+    /** Creates an empty log whose view waiters are completed on the calling thread. */
     public ManualReplicator() {
         views = new Views(new CatalogView(state.image()), Runnable::run);
     }
 
-    /** What apply publishes. */
+    /** Returns the publisher of the views after each applied entry. */
     public Views views() {
         return views;
     }
 
-    /** Tells a listener of the changes of each entry, after its view was published. */
+    /** Adds a listener that receives the changes of each entry after its view is published. */
     public void listen(Consumer<ChangeSet> listener) {
         listeners.add(listener);
     }
 
-    /** Lets every command take so many bytes. */
+    /** Sets the size in bytes that is reported for every command. */
     public void sizesAre(int bytes) {
         commandBytes = bytes;
     }
@@ -65,24 +65,24 @@ public final class ManualReplicator implements Replicator {
         return proposal.results();
     }
 
-    /** Everything proposed so far. */
+    /** Returns all entries proposed so far. */
     public List<Entry> proposed() {
         return proposed;
     }
 
-    /** The commands of the entry proposed last. */
+    /** Returns the commands of the most recently proposed entry. */
     public List<Command> lastCommands() {
         return proposed.get(proposed.size() - 1).commands().stream()
                 .map(LoggedCommand::command)
                 .toList();
     }
 
-    /** How many entries are proposed and not yet committed, lost or refused. */
+    /** Returns the number of entries that are proposed but not yet committed, lost or rejected. */
     public int inFlight() {
         return open.size();
     }
 
-    /** Commits and applies the oldest entry that is open. */
+    /** Commits and applies the oldest pending entry. */
     public List<Result> commit() {
         Proposal proposal = open.remove();
         List<Result> results = apply(proposal.entry());
@@ -90,24 +90,24 @@ public final class ManualReplicator implements Replicator {
         return results;
     }
 
-    /** Commits and applies all that is open. */
+    /** Commits and applies all pending entries. */
     public void commitAll() {
         while (!open.isEmpty()) {
             commit();
         }
     }
 
-    /** Loses the oldest entry that is open: nobody can say what became of it. */
+    /** Fails the oldest pending entry with an indeterminate outcome. */
     public void lose() {
         open.remove().results().completeExceptionally(new IndeterminateOutcomeException("lost"));
     }
 
-    /** Refuses the oldest entry that is open: it never reached the log. */
+    /** Fails the oldest pending entry as not proposed. */
     public void refuse() {
         open.remove().results().completeExceptionally(new NotProposedException(NotProposedException.Reason.NOT_LEADER));
     }
 
-    /** Applies an entry that came from elsewhere. */
+    /** Applies an entry directly, as if another node had proposed it. */
     public List<Result> apply(Entry entry) {
         index++;
         state.beginEntry(new EntryHeader(entry.proposerTerm(), index, entry.proposerTerm(), entry.timeMillis()));
@@ -125,7 +125,7 @@ public final class ManualReplicator implements Replicator {
         return results;
     }
 
-    /** Applies commands at a registry time, in the term of the last entry or 1. */
+    /** Applies commands at the given registry time, in the term of the last entry or else in term 1. */
     public List<Result> apply(long timeMillis, Command... commands) {
         long term = Math.max(1, state.image().scalars().term());
         return apply(new Entry(

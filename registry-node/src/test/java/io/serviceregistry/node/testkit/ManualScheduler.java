@@ -9,7 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A scheduler in virtual time: what is due runs when the time of its {@link Timeline} gets there, in a fixed order. */
+/** A scheduled executor in virtual time. Tasks run in a deterministic order when its {@link Timeline} reaches their time. */
 public final class ManualScheduler extends AbstractExecutorService implements ScheduledExecutorService {
     private final Timeline time;
     private boolean shutdown;

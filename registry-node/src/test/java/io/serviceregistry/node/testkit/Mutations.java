@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Input that was good once: for readers that must refuse or take whatever they are given, and never break. */
+/** Randomly mutates valid input, to test that a parser accepts or rejects any input without crashing. */
 public final class Mutations {
     private static final byte[] TELLING = {
         0, 1, 0x7F, -128, -1, '\n', '\r', ' ', '"', '\\', ',', ':', '=', '-', '9', '(', '[', '{', '%', '&', '*', '!'
@@ -13,7 +13,7 @@ public final class Mutations {
 
     private Mutations() {}
 
-    /** With one to four mishaps: a bit flipped, a byte replaced, a piece lost or repeated, the end cut off. */
+    /** Returns a copy with one to four mutations: a flipped bit, a replaced byte, a deleted or repeated range, or truncation. */
     public static byte[] of(byte[] good, SplittableRandom random) {
         byte[] bytes = good;
         for (int left = 1 + random.nextInt(4); left > 0 && bytes.length > 0; left--) {

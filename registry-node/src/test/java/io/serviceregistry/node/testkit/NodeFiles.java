@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The files of TLS of one node, in a directory that it may share with others. */
+/** The TLS certificate, key and CA files of one node, in a directory that other nodes may share. */
 public record NodeFiles(Path directory, String clusterId, String nodeId) {
-    /** With a certificate and the root of this authority. */
+    /** Writes a node certificate issued by the authority, along with its key and the authority's root certificate. */
     public static NodeFiles issued(Path directory, Authority authority, String clusterId, String nodeId)
             throws Exception {
         NodeFiles files = new NodeFiles(directory, clusterId, nodeId);
@@ -51,7 +51,7 @@ public record NodeFiles(Path directory, String clusterId, String nodeId) {
                         .collect(Collectors.joining()));
     }
 
-    /** The section of a configuration; more of its keys may follow. */
+    /** Returns the {@code tls} section of a node configuration, to which more keys may be appended. */
     public String section(TlsMode mode) {
         return "tls:\n  mode: %s\n  cert: %s\n  key: %s\n  ca: %s\n".formatted(mode.word(), cert(), key(), ca());
     }
@@ -60,7 +60,7 @@ public record NodeFiles(Path directory, String clusterId, String nodeId) {
         return new Tls(config(mode, Map.of()), clock);
     }
 
-    /** Of a node that is never started. */
+    /** Returns a node configuration with these TLS files and placeholder addresses, for a node that is never started. */
     public NodeConfig config(TlsMode mode, Map<String, String> environment) {
         return NodeConfigLoader.parse("""
                 cluster:

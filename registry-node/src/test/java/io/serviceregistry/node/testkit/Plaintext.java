@@ -8,7 +8,7 @@ import io.serviceregistry.node.tls.Tls;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** For parts of a node that are tested without TLS. */
+/** Fixtures for testing node components without TLS. */
 public final class Plaintext {
     private static final NodeFiles FILES = new NodeFiles(Path.of("unused"), "test", "n1");
 
@@ -16,7 +16,7 @@ public final class Plaintext {
 
     private Plaintext() {}
 
-    /** Empty ones, with the limits of a node that sets none. */
+    /** Returns unused connection and memory quotas with the default limits. */
     public static Rooms rooms() {
         return Rooms.of(FILES.config(TlsMode.OFF, Map.of()), new SystemClock());
     }

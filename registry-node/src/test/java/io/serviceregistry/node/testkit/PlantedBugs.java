@@ -15,30 +15,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What bugs that were planted came to: which promise they were found to break, and how soon. The rows of all tests of a module
- * gather in {@code target/planted-bugs.md}, those of one layer in place of what it wrote before. Used by one thread.
+ * Checks that injected bugs are detected, and reports which guarantee each one violated and how quickly. All tests of a module write to
+ * {@code target/planted-bugs.md}, each replacing the earlier rows of its own layer. Not thread-safe.
  */
 public final class PlantedBugs {
     private static final Path TABLE = Path.of("target", "planted-bugs.md");
     private static final List<String> HEAD =
             List.of("| planted | found broken | layer | caught |", "| --- | --- | --- | --- |");
-    /** A failure begins with the promise, in brackets when AssertJ says it. */
+    /** Extracts the guarantee's name from the start of a failure message, where AssertJ encloses it in brackets. */
     private static final Pattern PROMISE = Pattern.compile("^\\[?([A-Z][A-Za-z]+)\\b.*", Pattern.DOTALL);
 
     private final String layer;
     private final List<String> rows = new ArrayList<>();
 
     /**
-     * Nothing is known yet.
+     * Creates an empty report.
      *
-     * @param layer where the bugs are planted; no other test of the module has the same
+     * @param layer the component into which the bugs are injected; must be unique within the module
      */
     public PlantedBugs(String layer) {
         this.layer = layer;
     }
 
     /**
-     * Runs seeds from 1 on until one breaks a promise: it must be one of those the bug breaks, and the same seed must be clean
+     * Runs seeds from 1 until one violates a guarantee. Asserts that the guarantee is an expected one, and that the same seed passes
      * without the bug.
      */
     public void mustBeFound(String bug, Set<String> breaks, int seeds, LongConsumer planted, LongConsumer sound) {
@@ -60,7 +60,7 @@ public final class PlantedBugs {
                 "a hole in the checkers: no seed up to " + seeds + " breaks one of " + breaks + " with: " + bug);
     }
 
-    /** Runs the seeds from 1 on, none of which may break anything. */
+    /** Runs seeds from 1 to {@code seeds}, and fails if any of them violates a guarantee. */
     public void mustBeClean(String control, int seeds, LongConsumer run) {
         long beganNanos = System.nanoTime();
         for (long seed = 1; seed <= seeds; seed++) {
@@ -69,17 +69,17 @@ public final class PlantedBugs {
         found(control, "nothing", "seeds 1 to " + seeds + ", " + secondsSince(beganNanos));
     }
 
-    /** A bug was found to break a promise, or nothing was in what is sound; {@code caught} says how soon. */
+    /** Adds a row for a detected bug or a clean control run. {@code caught} describes how quickly the bug was detected. */
     public void found(String bug, String promise, String caught) {
         rows.add("| " + String.join(" | ", bug, promise, layer, caught) + " |");
     }
 
-    /** The time since a moment, for a row. */
+    /** Formats the seconds elapsed since the given time, for a row of the report. */
     public static String secondsSince(long beganNanos) {
         return String.format(Locale.ROOT, "%.1f s", (System.nanoTime() - beganNanos) / 1e9);
     }
 
-    /** Prints the rows, and puts them into the table. */
+    /** Prints the rows, and merges them into the report file. */
     public void tell() {
         rows.forEach(System.out::println);
         try {

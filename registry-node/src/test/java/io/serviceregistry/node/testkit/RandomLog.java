@@ -43,15 +43,15 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Logs made up from a seed: few names, short times and small limits, so that everything collides with everything. The
- * next entry depends on the seed and on the state, which is where plausible and stale lease ids come from. Every other log begins at
- * the newest feature level; the others may rise to one.
+ * Generates a random log from a seed, with few names, short times and small limits, so that commands often conflict. Each entry also
+ * depends on the current state, which provides valid and stale lease ids. Logs of even seeds start at the newest feature level; the others
+ * may raise their level later.
  *
- * <p>Clients are honest: a request keeps its id, its time of issue and, nearly always, its command on all attempts. All
- * else is not: wrong terms, times that jump, decisions from long ago.
+ * <p>Clients are well-behaved: all attempts of a request have the same id and issue time, and nearly always the same command. Everything
+ * else is adversarial, including wrong terms, time jumps and stale leader commands.
  */
 public final class RandomLog {
-    /** An entry as the log holds it. */
+    /** A generated log entry. */
     public record LogEntry(EntryHeader header, List<LoggedCommand> commands) {}
 
     private static final List<String> SERVICES = List.of("a", "b");
@@ -68,7 +68,7 @@ public final class RandomLog {
     private long term = 1;
     private long requestWindowMillis = 8_000;
 
-    /** The log of a seed. */
+    /** Creates the log generator for a seed. */
     public RandomLog(long seed) {
         this(seed, false);
     }
@@ -79,12 +79,12 @@ public final class RandomLog {
         this.newest = seed % 2 == 0;
     }
 
-    /** A log whose numbers may be anything: not even clients are honest. */
+    /** Returns a generator whose numbers may be extreme or invalid, even in client requests. */
     public static RandomLog nonsense(long seed) {
         return new RandomLog(seed, true);
     }
 
-    /** The entry after a state. */
+    /** Returns a random next entry for the given state. */
     public LogEntry next(StateImage image) {
         List<LoggedCommand> commands = new ArrayList<>();
         if (image.logIndex() == 0) {
@@ -131,7 +131,7 @@ public final class RandomLog {
         }
     }
 
-    /** A time at which something is due to the millisecond: where rules differ by one. */
+    /** Returns a time at which some deadline is exactly due, to expose off-by-one errors. */
     private long momentous(StateImage image) {
         List<Long> times = new ArrayList<>(List.of(image.scalars().graceUntilMillis()));
         image.leases().values().forEach(lease -> times.add(lease.deadlineMillis()));
@@ -168,7 +168,7 @@ public final class RandomLog {
         return logged;
     }
 
-    /** Another attempt of a request, however old; once in a while with another command by mistake. */
+    /** Returns a retry of an earlier request of any age, occasionally with a different command. */
     private LoggedCommand sentAgain(StateImage image) {
         int back = oneIn(3) ? sent.size() : Math.min(sent.size(), 6);
         LoggedCommand former = sent.get(sent.size() - 1 - random.nextInt(back));
@@ -228,7 +228,10 @@ public final class RandomLog {
         }
     }
 
-    /** What needs the level of probes, for few instances, so that definitions meet their former selves. */
+    /**
+     * Returns a command that needs the feature level of probes. It uses few instances, so that check definitions often replace earlier
+     * ones.
+     */
     private Command aboutChecks(StateImage image) {
         InstanceKey key = Fixtures.key("a/i-" + random.nextInt(2));
         Origin origin = oneIn(2) ? Origin.NONE : new Origin("door", "" + random.nextInt(2));
@@ -258,7 +261,10 @@ public final class RandomLog {
         };
     }
 
-    /** As doors register what they have read: at the instance's revision, at another one, or after it has gone. */
+    /**
+     * Returns a conditional registration as protocol servers issue after a read: at the instance's revision, at another revision, or after
+     * its removal.
+     */
     private RegisterInstance registerAtRevision(StateImage image) {
         InstanceSpec spec = spec();
         long revision = new CatalogView(image)
@@ -299,7 +305,7 @@ public final class RandomLog {
         return oneIn(6) ? probe.withoutSecrets() : probe;
     }
 
-    /** Nodes that agree, differ or say nothing, at an index of late or of any time. */
+    /** Returns a consistency check at a recent or arbitrary index, with matching, differing or missing digests. */
     private CompareStates compareStates(StateImage image) {
         List<StateReport> reports = new ArrayList<>();
         for (int i = 1; i <= 3 + 2 * random.nextInt(2); i++) {
@@ -308,7 +314,7 @@ public final class RandomLog {
         return new CompareStates(number(proposerTerm()), number(image.logIndex() + 1 - random.nextInt(4)), reports);
     }
 
-    /** What a leader would propose, or what one saw long ago. */
+    /** Returns the leases for an expiry command: mostly current references, and some stale ones. */
     private List<LeaseRef> seen(StateImage image) {
         List<LeaseRef> seen = new ArrayList<>();
         for (Lease lease : image.leases().values()) {
@@ -386,7 +392,7 @@ public final class RandomLog {
                 1_000 + random.nextLong(6_000));
     }
 
-    /** The number, or in a log of nonsense sometimes a number that nobody thought of. */
+    /** Returns the given number or, if extreme values are enabled, sometimes an extreme one. */
     private long number(long sensible) {
         return nonsense && oneIn(4) ? oneOf(NONSENSE) : sensible;
     }

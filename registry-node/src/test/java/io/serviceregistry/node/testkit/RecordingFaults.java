@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Notes faults and ends nothing. */
+/** A fault handler that records fatal errors instead of stopping the process. */
 public final class RecordingFaults implements FaultHandler {
-    /** A fault as it was reported. */
+    /** A recorded fatal error. */
     public record Fault(
             FaultKind kind, String what, @Nullable Throwable cause) {}
 
     private final List<Fault> faults = new CopyOnWriteArrayList<>();
 
-    /** What was reported so far. */
+    /** Returns the fatal errors reported so far. */
     public List<Fault> faults() {
         return faults;
     }

@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Files that releases left behind, in {@code src/test/resources/released} of each module: what was promised, so that a test
- * can hold today's code against it. Names are in files of all releases, data in a folder for each.
+ * Access to the compatibility baselines of past releases, in {@code src/test/resources/released} of each module. Lists of names are shared
+ * by all releases; data files are in one folder per release.
  *
- * <p>Only {@code -Dreleased.write=RELEASE} writes any, with the code of that release; see docs/releasing.md.
+ * <p>The files are written only with {@code -Dreleased.write=RELEASE}, by the code of that release. See docs/releasing.md.
  */
 public final class Released {
     private static final Path FOLDER = Path.of("src/test/resources/released");
 
     private Released() {}
 
-    /** Whether this run writes what later ones are held against. */
+    /** Returns true if this test run writes the baseline of a new release. */
     public static boolean isWritten() {
         return System.getProperty("released.write") != null;
     }
 
-    /** The folders of the releases, the one that is being written included. */
+    /** Returns the baseline folders of all releases, including the one being written. */
     public static List<Path> folders() {
         try {
             if (isWritten()) {
@@ -38,12 +38,12 @@ public final class Released {
         }
     }
 
-    /** The folder that this run writes. */
+    /** Returns the baseline folder that this test run writes. */
     public static Path written() {
         return FOLDER.resolve(System.getProperty("released.write"));
     }
 
-    /** A file of all releases. */
+    /** Returns the path of a baseline file that all releases share. */
     static Path file(String name) {
         return FOLDER.resolve(name);
     }

@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Names that programs of others depend on, a line each, as a file of {@link Released}: others may come, and none may go. */
+/**
+ * Checks lists of released names on which external programs depend, stored one per line in {@link Released} files. Names may be added, but
+ * never removed.
+ */
 public final class ReleasedNames {
     private ReleasedNames() {}
 
-    /** Fails when a name of the file is not among those of today. */
+    /** Fails if a released name in the file is missing from the current names. */
     public static void assertKept(String file, SortedSet<String> today) {
         if (Released.isWritten()) {
             SortedSet<String> all = new TreeSet<>(today);
@@ -24,12 +27,12 @@ public final class ReleasedNames {
                 .containsAll(of(file));
     }
 
-    /** The names of a file. */
+    /** Returns the released names in a file. */
     public static SortedSet<String> of(String file) {
         return new TreeSet<>(Released.text(file).lines().toList());
     }
 
-    /** Adds every key of a piece of JSON, with the way to it. */
+    /** Adds the full path of every key in a JSON value to {@code names}. */
     public static void addKeys(String path, JsonNode value, SortedSet<String> names) {
         if (value.isArray()) {
             value.forEach(each -> addKeys(path + "[]", each, names));

@@ -4,7 +4,7 @@ import io.serviceregistry.node.connection.Reservation;
 import io.serviceregistry.node.connection.ResponseBudget;
 import io.serviceregistry.node.time.Clock;
 
-/** Response budgets whose waiting calls continue on the thread that frees their memory. */
+/** Creates and fills response memory pools for tests. Waiting calls resume on the thread that frees their memory. */
 public final class ResponseBudgets {
     private ResponseBudgets() {}
 
@@ -16,14 +16,14 @@ public final class ResponseBudgets {
         return of(64 << 20, new ManualClock());
     }
 
-    /** Fills the memory for large responses, beyond any overdraft, with a response that is never sent. */
+    /** Exhausts the memory for large responses, including any overdraft, with a response that is never sent. */
     public static Reservation fillLarge(ResponseBudget budget) {
         Reservation others = budget.open("others", () -> {});
         others.tryReserve(1 << 30, () -> {});
         return others;
     }
 
-    /** Fills the memory for the parts of streams. */
+    /** Exhausts the memory for the messages of streaming responses. */
     public static Reservation fillStreams(ResponseBudget budget) {
         Reservation others = budget.open("others", () -> {});
         others.tryReservePart(1 << 30, () -> {});

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What a method or route needs in a closed registry, and the callers by which that is tried. */
+/** The permission that a method or route requires when access control is enforced, and the tokens with which to test it. */
 public enum Right {
-    /** Credentials are not looked at. */
+    /** Credentials are ignored. */
     PUBLIC,
-    /** Only a wrong token is refused. */
+    /** No permission is required, but an invalid token is rejected. */
     NOTHING,
     ANY_GRANT,
     DISCOVER,
@@ -22,14 +22,17 @@ public enum Right {
     OPERATE,
     ADMIN;
 
-    /** What became of a call. */
+    /** The authorization outcome of a call. */
     public enum Verdict {
         LET_IN,
         UNAUTHENTICATED,
         DENIED
     }
 
-    /** Of all tokens of {@link #verdicts}: one with nothing but the right, and one with all others. */
+    /**
+     * Returns the grants for the tokens in {@link #verdicts}: for each permission, one token with only that permission and one with all
+     * others.
+     */
     public static List<SetGrant> grants() {
         List<SetGrant> grants = new ArrayList<>();
         for (Right right : values()) {
@@ -39,7 +42,7 @@ public enum Right {
         return grants;
     }
 
-    /** By token: none, a wrong one, one without the right, one with it. */
+    /** Returns the expected outcome by token: no token, an invalid one, one without the permission, and one with it. */
     public Map<String, Verdict> verdicts() {
         Map<String, Verdict> verdicts = new LinkedHashMap<>();
         verdicts.put("", this == PUBLIC || this == NOTHING ? Verdict.LET_IN : Verdict.UNAUTHENTICATED);

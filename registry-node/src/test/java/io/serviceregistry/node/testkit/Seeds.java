@@ -7,13 +7,13 @@ import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 
 /**
- * The seeds of a property: some that never change, so that two builds of one commit agree, and one that nobody has tried
- * yet. With {@code -Dseed=N} only N; with {@code -Dseeds=N} that many, for a long night. A failure names its seed and the command that repeats it.
+ * Runs a property test with fixed seeds, so that two builds of one commit agree, plus one random seed. {@code -Dseed=N} runs only seed N,
+ * and {@code -Dseeds=N} runs N fixed seeds. A failure reports its seed and the command that reproduces it.
  */
 public final class Seeds {
     private Seeds() {}
 
-    /** Checks a property with {@code fixed} seeds that never change and one fresh one. */
+    /** Checks a property with seeds 1 to {@code fixed}, and with one random seed. */
     public static void check(Class<?> test, int fixed, LongConsumer property) {
         for (long seed : seeds(fixed)) {
             try {
@@ -28,7 +28,7 @@ public final class Seeds {
         }
     }
 
-    /** Checks a property of a real cluster with one seed: threads and the network do what they like as well. */
+    /** Checks a property of a real cluster with one random seed. Threads and the network add their own nondeterminism. */
     public static void checkOnCluster(Class<?> test, LongConsumer property) {
         long seed = Long.getLong("seed", new SplittableRandom().nextLong(1_000_000_000));
         try {
@@ -42,7 +42,7 @@ public final class Seeds {
         }
     }
 
-    /** Tests of other modules use this class too, and each runs in the folder of its own. */
+    /** Returns the name of the module under test, which is the working directory. Tests of other modules also use this class. */
     private static String module() {
         return String.valueOf(Path.of("").toAbsolutePath().getFileName());
     }

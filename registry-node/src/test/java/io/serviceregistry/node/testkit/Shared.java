@@ -10,15 +10,15 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * A parameter of a test's constructor, or of what runs before all tests of a class, that is the same for every class: made for the
- * first that asks, by its constructor without arguments, and closed after the last test of all.
+ * Marks a parameter of a test constructor or {@code @BeforeAll} method as a fixture shared by all test classes. The fixture is created on
+ * first use with its no-argument constructor, and closed after the last test.
  */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(Shared.Resolver.class)
 public @interface Shared {
 
-    /** Finds it, or makes it. */
+    /** Resolves a shared fixture parameter, creating the fixture on first use. */
     final class Resolver implements ParameterResolver {
         @Override
         public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {

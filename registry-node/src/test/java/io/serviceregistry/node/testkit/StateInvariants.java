@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What holds in every state, whatever the log: the tables agree with each other. */
+/** The invariants that hold in every registry state, for any log: all tables are consistent with each other. */
 public final class StateInvariants {
     private final StateImage image;
 
@@ -34,7 +34,7 @@ public final class StateInvariants {
         this.image = image;
     }
 
-    /** Fails when a state contradicts itself. */
+    /** Fails if the state violates an invariant. */
     public static void check(StateImage image) {
         StateInvariants invariants = new StateInvariants(image);
         invariants.checkServices();

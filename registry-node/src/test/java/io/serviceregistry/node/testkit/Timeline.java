@@ -1,10 +1,10 @@
 package io.serviceregistry.node.testkit;
 
-/** Virtual time in which things can be planned. */
+/** Virtual time in which tasks can be scheduled. */
 public interface Timeline {
-    /** This moment. */
+    /** Returns the current virtual time. */
     long nowNanos();
 
-    /** Runs a task at a time, after what was planned for that time before. */
+    /** Schedules a task at the given time. Tasks scheduled for the same time run in submission order. */
     void at(long nanos, Runnable task);
 }

@@ -11,7 +11,9 @@ import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.stream.Stream;
 
-/** Certificates with names that no builder would let pass. Made in microseconds, as nobody signs them. */
+/**
+ * Builds certificates with malformed names that certificate builders would reject. They are unsigned, so building one takes microseconds.
+ */
 public final class UnsignedCertificates {
     /** Tags of GeneralName in RFC 5280. */
     private static final int DNS_NAME = 0x82;
@@ -25,21 +27,21 @@ public final class UnsignedCertificates {
 
     private UnsignedCertificates() {}
 
-    /** The alternative names of a host and a URI, whatever the two texts are. */
+    /** Returns the DER encoding of subject alternative names with one DNS name and one URI, neither of which is validated. */
     public static byte[] names(String host, String uri) {
         return element(SEQUENCE, element(DNS_NAME, host.getBytes(UTF_8)), element(URI_NAME, uri.getBytes(UTF_8)));
     }
 
     /**
-     * Beside the URI it names a network of IPv6 whose mask has gaps. The JDK reads that, and fails the first time that it is asked for
-     * the names. It also keeps certificates by their bytes: each use in one JVM needs a URI of its own.
+     * Returns a certificate that names the URI and an IPv6 network with a non-contiguous mask. The JDK parses it, but throws the first time
+     * that the names are read. The JDK caches certificates by their bytes, so each use within a JVM needs a different URI.
      */
     public static X509Certificate withUnprintableAddress(String uri) throws CertificateException {
         return with(
                 element(SEQUENCE, element(IP_ADDRESS, hex("55".repeat(32))), element(URI_NAME, uri.getBytes(UTF_8))));
     }
 
-    /** With these bytes in the place of its alternative names. */
+    /** Returns a certificate whose subject alternative names are the given raw bytes. */
     public static X509Certificate with(byte[] names) throws CertificateException {
         byte[] body = element(
                 SEQUENCE,

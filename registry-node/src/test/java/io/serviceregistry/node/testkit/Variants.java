@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * All values that differ from a given one in a single field, however deep: found by reflection over records, lists and
- * maps, so that a field added tomorrow is among them.
+ * Generates the variants of a value that differ from it in exactly one field, at any depth. It uses reflection over records, lists and
+ * maps, so new fields are covered automatically.
  */
 public final class Variants {
     private final Predicate<String> left;
@@ -27,7 +27,10 @@ public final class Variants {
         this.left = left;
     }
 
-    /** The variants of a value by the path to their one difference; fields named "Record.field" may be left alone. */
+    /**
+     * Returns the variants of a value, keyed by the path of the changed field. Skips fields whose name, as "Record.field", matches
+     * {@code left}.
+     */
     public static <T> Map<String, T> of(T value, Predicate<String> left) {
         Variants variants = new Variants(left);
         variants.vary("", value, variants.found::put);
@@ -92,7 +95,7 @@ public final class Variants {
         }
     }
 
-    /** A table: its values hold their own keys. */
+    /** Varies a table whose values contain their own keys, so the keys are not varied separately. */
     private <K, V> void varyTable(String path, TreePMap<K, V> table, BiConsumer<String, Object> found) {
         table.forEach((key, value) -> {
             String below = path + '[' + key + ']';

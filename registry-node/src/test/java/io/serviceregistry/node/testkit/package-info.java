@@ -1,4 +1,4 @@
-/** What tests share: a registry driven by its log, seeded random logs, invariants, and the seeds themselves. */
+/** Shared test support: fixtures, fakes, a driver for the state machine, seeded random logs, and invariant checks. */
 @NullMarked
 package io.serviceregistry.node.testkit;
 

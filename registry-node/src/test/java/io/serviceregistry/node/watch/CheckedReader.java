@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reader that keeps what a watch tells it, and checks every content against what there was, by the names of
- * docs/guarantees.md. It takes as many contents as it is granted.
+ * A watcher that applies each watch message to its own state and verifies it against the true history. Failures name the violated guarantee
+ * from docs/guarantees.md. It accepts only as many messages as it has been granted.
  */
 final class CheckedReader implements WatchOutlet {
     static final long NOTHING = -1;
@@ -31,13 +31,13 @@ final class CheckedReader implements WatchOutlet {
     private @Nullable Map<InstanceKey, InstanceView> arriving;
     private final List<WatchEvent> unfinished = new ArrayList<>();
     private long revision;
-    private boolean isResumed; // and has heard nothing since
+    private boolean isResumed; // resumed, and no message has been verified since
     private int granted;
     private int coalesced;
     private int resyncs;
     private @Nullable RuntimeException end;
 
-    /** A reader without a state. */
+    /** Creates a watcher with no state, which expects a snapshot first. */
     CheckedReader(WatchFilter filter, WatchedHistory history) {
         this.filter = filter;
         this.history = history;
@@ -45,7 +45,7 @@ final class CheckedReader implements WatchOutlet {
         this.arriving = new TreeMap<>();
     }
 
-    /** A reader that goes on with the state that another one of the same filter has. */
+    /** Creates a watcher that resumes with the filter and state of an earlier one. */
     CheckedReader(CheckedReader former) {
         this.filter = former.filter;
         this.history = former.history;
@@ -58,7 +58,7 @@ final class CheckedReader implements WatchOutlet {
         return filter;
     }
 
-    /** The revision of the state that it has, or {@link #NOTHING}. */
+    /** Returns the revision of the watcher's state, or {@link #NOTHING} before the first snapshot. */
     long revision() {
         return revision;
     }
@@ -91,7 +91,9 @@ final class CheckedReader implements WatchOutlet {
         end = cause;
     }
 
-    /** It was told to resume from here: nothing that it does not know has happened up to there. 0: it is to begin anew. */
+    /**
+     * Checks that the watcher has every matching change up to the resume position it was given. Position 0 means that it must start over.
+     */
     void mayResumeFrom(long position) {
         if (position != 0) {
             assertThat(position).as("Resumable").isGreaterThanOrEqualTo(revision);
@@ -174,7 +176,7 @@ final class CheckedReader implements WatchOutlet {
         assertThat(held).as("Atomic at revision %s", revision).isEqualTo(history.matching(filter, revision));
     }
 
-    /** The promise that a step breaks which is not what it should be. */
+    /** Returns the name of the guarantee that is violated by the difference between the expected and the received events. */
     private static String broken(List<WatchEvent> expected, List<WatchEvent> events) {
         List<WatchEvent> missing = new ArrayList<>(expected);
         missing.removeAll(events);

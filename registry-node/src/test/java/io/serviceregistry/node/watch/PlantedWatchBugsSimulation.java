@@ -8,7 +8,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** For each bug planted around the hub, some seed breaks a promise that it must break, and without the bug does not. */
+/**
+ * Checks that the watch simulation detects each injected bug: some seed must violate an expected guarantee with the bug, and pass without
+ * it.
+ */
 @Tag("planted-bugs")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PlantedWatchBugsSimulation {

@@ -6,7 +6,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Runs what it was given when it is told to: in order, or by lot: some of it at once, the rest in any order. */
+/**
+ * An executor that queues tasks until a test runs them in order. In random mode, it runs some tasks immediately and the rest in random
+ * order.
+ */
 final class RandomExecutor implements Executor {
     private final @Nullable SplittableRandom lot;
     private final List<Runnable> tasks = new ArrayList<>();
@@ -32,7 +35,7 @@ final class RandomExecutor implements Executor {
         }
     }
 
-    /** Runs so many tasks at most; how many it ran. */
+    /** Runs up to {@code limit} queued tasks, and returns the number run. */
     int run(int limit) {
         int ran = 0;
         while (ran < limit && !tasks.isEmpty()) {

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Mistakes that can be planted around a hub, to show that {@link CheckedReader} would notice: each names the promises of
- * docs/guarantees.md of which one must then be found broken.
+ * Bugs that can be injected around a watch hub, to show that {@link CheckedReader} detects them. Each lists guarantees from
+ * docs/guarantees.md, one of which must then be violated.
  */
 enum WatchBug {
     NONE("none"),
@@ -48,7 +48,8 @@ enum WatchBug {
     BOOKMARK_BEFORE_ITS_EVENTS("a bookmark overtakes its events", "Bookmarkable", "Resumable") {
         @Override
         void ticked(Subscription subscription, WatchedHistory history) {
-            subscription.bookmark(history.newest().image().revision()); // which the hub has not heard of yet
+            // a revision that the hub may not have received yet
+            subscription.bookmark(history.newest().image().revision());
         }
     },
     RESUME_REPLAYS_ONE("a resumed stream tells the last revision again", "Ordered") {
@@ -191,35 +192,35 @@ enum WatchBug {
         this.breaks = Set.of(breaks);
     }
 
-    /** What is wrong. */
+    /** Returns a description of the bug. */
     String what() {
         return what;
     }
 
-    /** The promises of which one does not hold with it. */
+    /** Returns the guarantees of which the bug must violate at least one. */
     Set<String> breaks() {
         return breaks;
     }
 
-    /** What a subscription sends to. */
+    /** Returns the sink that a subscription sends to, which may wrap the watcher to inject the bug. */
     WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
         return reader;
     }
 
-    /** What the hub hears of a command. */
+    /** Returns the change set that the hub receives in place of the real one. */
     ChangeSet heard(ChangeSet changes) {
         return changes;
     }
 
-    /** From where a stream is resumed. */
+    /** Returns the position from which a watch resumes, in place of the real one. */
     Resume resumed(Resume from, WatchedHistory history) {
         return from;
     }
 
-    /** A second has passed for a subscription. */
+    /** Called for each subscription on every tick of the hub. */
     void ticked(Subscription subscription, WatchedHistory history) {}
 
-    /** True when an instance is there after a change. */
+    /** Returns true if an instance still exists after a change with this reason. */
     private static boolean isThere(ChangeReason reason) {
         return reason != ChangeReason.EXPIRED && reason != ChangeReason.DEREGISTERED;
     }
@@ -245,7 +246,7 @@ enum WatchBug {
         };
     }
 
-    /** An outlet between a subscription and its reader. */
+    /** A sink that forwards all calls to the watcher. Subclasses override methods to inject a bug. */
     private static class AlteredOutlet implements WatchOutlet {
         private final WatchOutlet real;
 

@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a hub does as time goes by. What it tells is the business of {@link WatchSimulation}. */
+/** Tests the timeouts, limits and counters of the watch hub. {@link WatchSimulation} verifies the contents of its messages. */
 class WatchHubTest {
     private static final WatchFilter PAYMENTS =
             new WatchFilter("default", new TreeSet<>(List.of("payments")), all -> true);
 
-    /** Two instances of 4 KB fill a part; the small one may come before them. */
+    /** Two instances of 4 KB fill a watch message, and the one small instance may precede them. */
     private static final int LARGE_IN_A_PART = 3;
 
     private final LoggedRegistry registry = LoggedRegistry.started();
@@ -122,7 +122,7 @@ class WatchHubTest {
             System.gc();
             assertThat(state.get()).isNull();
         });
-        ofTheCall.cancel(); // the call has held it until here
+        ofTheCall.cancel(); // keeps the subscription reachable until here, as its call would
     }
 
     @Test
@@ -130,7 +130,7 @@ class WatchHubTest {
         watch();
         outlet.ready = false;
         change("payments/i-2");
-        change("orders/i-1"); // nothing to this reader, and yet a revision that it has not passed
+        change("orders/i-1"); // does not match the watch, but still counts toward its lag
         tick(1);
         assertThat(hub.worstLag()).isEqualTo(2);
         outlet.ready = true;
@@ -207,7 +207,7 @@ class WatchHubTest {
         assertThat(sent(Changes.class)).flatMap(Changes::events).hasSize(instances + 1);
     }
 
-    /** The pool and the thread of the hub are this one: whatever escaped would end the test as it would end a thread of a node. */
+    /** The hub runs on the test thread, so an exception that would kill a thread of a node fails this test. */
     @Test
     void anOutletThatFailsAtAnyStepEndsItsOwnWatchAlone() {
         for (int step = 1; step <= FailingOutlet.STEPS; step++) {
@@ -300,7 +300,7 @@ class WatchHubTest {
         return reader;
     }
 
-    /** A reader that takes so many contents, or nothing. */
+    /** A sink that records messages, and is ready until it is paused or has received a set number of them. */
     private static final class Outlet implements WatchOutlet {
         private final List<WatchContent> sent = new ArrayList<>();
         private boolean ready = true;
@@ -323,9 +323,9 @@ class WatchHubTest {
         }
     }
 
-    /** Fails from one of its calls on, as a door's outlet would whose reader cannot be reached in a way that the door did not expect. */
+    /** A sink that throws from a given call onward, like that of a protocol server with an unexpected transport error. */
     private static final class FailingOutlet implements WatchOutlet {
-        /** Of a watch that is sent what there is and one change, and ends: questions, three contents, and the end. */
+        /** Number of sink calls for a watch with a snapshot and one change: the readiness checks, three messages and the close. */
         static final int STEPS = 10;
 
         private final int failsAt;

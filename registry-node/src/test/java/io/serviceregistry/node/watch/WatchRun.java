@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** One random log, and the watches over it: all choices come from a seed. */
+/** One run of the watch simulation: a random log and random watchers, with all choices derived from a seed. */
 final class WatchRun {
     private static final int STEPS = 400;
     private static final int MAX_READERS = 6;
@@ -30,17 +30,17 @@ final class WatchRun {
             List.of(List.of(), List.of("a"), List.of("b"), List.of("a", "b"));
 
     /**
-     * What happened at all.
+     * Counts of the situations that a simulation run reached.
      *
-     * @param sent contents in all
-     * @param coalesced readers were told what several changes come to
-     * @param resyncs readers had to begin again
-     * @param tooSlow readers were given up
-     * @param resumed readers went on where they were
+     * @param sent the number of messages sent
+     * @param coalesced the number of coalesced batches received
+     * @param resyncs the number of resyncs
+     * @param tooSlow the number of watches closed as too slow
+     * @param resumed the number of watches resumed from an earlier position
      */
     record Reached(long sent, int coalesced, int resyncs, int tooSlow, int resumed) {}
 
-    /** A watch and who reads it. */
+    /** A subscription and its watcher. */
     private record Watch(Subscription subscription, CheckedReader reader) {}
 
     private final SplittableRandom random;
@@ -72,7 +72,7 @@ final class WatchRun {
         history.add(new CatalogView(state.image()));
     }
 
-    /** Lives through all of it; throws when a reader was told something wrong. */
+    /** Runs the scenario, and throws if a watcher receives an incorrect message. */
     Reached run() {
         for (int i = 0; i < STEPS; i++) {
             switch (random.nextInt(8)) {
@@ -168,7 +168,7 @@ final class WatchRun {
         pool.run(random.nextInt(10));
     }
 
-    /** Converges: whoever reads on has the newest state in the end. */
+    /** Checks the Converges guarantee: every watcher that keeps reading eventually has the latest state. */
     private void catchUp() {
         for (int round = 0; round < 2 * Subscriptions.TURNS; round++) {
             hub.tick();

@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Watches over random logs: readers of all kinds, quick ones and ones that stop, that come, go, resume and are overtaken, while
- * the threads of the hub run in any order. Every content is checked by {@link CheckedReader}.
+ * Simulates watches over random logs, with fast and stalled watchers that connect, disconnect, resume and fall behind, while the hub's
+ * tasks run in random order. {@link CheckedReader} verifies every message.
  */
 class WatchSimulation {
 
@@ -18,7 +18,7 @@ class WatchSimulation {
         List<WatchRun.Reached> runs = new ArrayList<>();
         Seeds.check(WatchSimulation.class, 300, seed -> runs.add(new WatchRun(seed, WatchBug.NONE).run()));
         if (System.getProperty("seed") == null) {
-            // A simulation that reaches nothing proves nothing.
+            // Check that the seeds actually reached the interesting cases.
             assertThat(runs).as("some were behind").anyMatch(run -> run.coalesced() > 0);
             assertThat(runs).as("some had to begin again").anyMatch(run -> run.resyncs() > 0);
             assertThat(runs).as("some were given up").anyMatch(run -> run.tooSlow() > 0);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Every state that there was, by its revision, and what led to it: what watches are checked against. */
+/** Every state and change set of a simulation run, by revision. Watch messages are verified against this reference. */
 final class WatchedHistory {
     private final NavigableMap<Long, CatalogView> views = new TreeMap<>();
     private final NavigableMap<Long, ChangeSet> changes = new TreeMap<>();
@@ -28,7 +28,7 @@ final class WatchedHistory {
         return views.lastEntry().getValue();
     }
 
-    /** All that matches in the state of a revision. */
+    /** Returns the instances that match the filter at a revision. */
     Map<InstanceKey, InstanceView> matching(WatchFilter filter, long revision) {
         Map<InstanceKey, InstanceView> matching = new TreeMap<>();
         CatalogView view = views.get(revision);
@@ -43,7 +43,7 @@ final class WatchedHistory {
         return matching;
     }
 
-    /** Every event of a filter from after one revision up to another. */
+    /** Returns the expected watch events after {@code fromRevision}, up to and including {@code toRevision}. */
     List<WatchEvent> events(WatchFilter filter, long fromRevision, long toRevision) {
         List<WatchEvent> events = new ArrayList<>();
         for (ChangeSet set :
