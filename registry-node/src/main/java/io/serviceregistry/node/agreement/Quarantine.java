@@ -61,15 +61,15 @@ public final class Quarantine {
         executor.execute(() -> {
             found.ifPresentOrElse(
                     wrong -> LOG.error(
-                            "This node's state differs from that of the others at log index {}: digest {}, {}. It serves"
-                                    + " nobody until it is found right again: see the operations manual, A node whose state"
-                                    + " differs",
+                            "This node's state differs from that of the others at log index {}: digest {}, {}."
+                                    + " It rejects client requests until a consistency check passes; see"
+                                    + " docs/runbooks.md#a-nodes-state-differs",
                             wrong.logIndex(),
                             wrong.digestText(),
                             wrong.majorityDigest() == null
                                     ? "and no digest has a majority"
                                     : "the majority has " + wrong.majorityDigestText()),
-                    () -> LOG.info("This node's state is that of the majority again: it serves"));
+                    () -> LOG.info("This node's state matches the majority again; serving client requests"));
             act();
         });
     }
@@ -108,7 +108,7 @@ public final class Quarantine {
                     handingOver.set(false);
                     if (failure != null) {
                         LOG.warn(
-                                "Leadership was not taken over by {}; trying again",
+                                "Failed to transfer leadership to {}; retrying",
                                 successor.orElse("another node"),
                                 failure);
                     }

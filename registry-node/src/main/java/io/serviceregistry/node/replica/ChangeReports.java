@@ -107,7 +107,7 @@ final class ChangeReports implements ApplyListener {
                     .add(change.key().instanceId() + ' ' + change.reason());
         }
         services.forEach((service, instances) -> LOG.info(
-                "Silent instances of {} at revision {}: {}{}",
+                "Expired instances of {} at revision {}: {}{}",
                 service,
                 changes.revision(),
                 String.join(", ", instances.subList(0, Math.min(MAX_NAMED, instances.size()))),

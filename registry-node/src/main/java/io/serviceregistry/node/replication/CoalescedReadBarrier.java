@@ -228,7 +228,8 @@ public final class CoalescedReadBarrier implements ReadBarrier {
                         if (view != null) {
                             read.complete(view);
                         } else {
-                            read.completeExceptionally(new NoQuorumException("this node does not catch up"));
+                            read.completeExceptionally(
+                                    new NoQuorumException("this node did not catch up with the leader in time"));
                         }
                     },
                     CoalescedReadBarrier.this::startNext);

@@ -81,7 +81,7 @@ final class Forwarder {
     void giveUp(String leader) {
         for (Batch batch : inFlight) {
             if (!batch.leader().equals(leader)) {
-                batch.answer().completeExceptionally(new IndeterminateOutcomeException("another node leads now"));
+                batch.answer().completeExceptionally(new IndeterminateOutcomeException("the leader changed"));
             }
         }
     }
@@ -102,7 +102,7 @@ final class Forwarder {
     private void complete(PendingWrite write, @Nullable ForwardedOutcome outcome) {
         if (outcome == null) {
             // The batch was sent but no response arrived, so the outcome of the write is unknown.
-            onFailure.accept(write, new IndeterminateOutcomeException("the leader did not answer"));
+            onFailure.accept(write, new IndeterminateOutcomeException("the leader did not respond"));
             return;
         }
 
@@ -112,7 +112,7 @@ final class Forwarder {
         } else if (outcome.notProposed() != null) {
             onFailure.accept(write, new NotProposedException(outcome.notProposed()));
         } else {
-            onFailure.accept(write, new IndeterminateOutcomeException("the leader could not tell"));
+            onFailure.accept(write, new IndeterminateOutcomeException("the leader could not determine the outcome"));
         }
     }
 }

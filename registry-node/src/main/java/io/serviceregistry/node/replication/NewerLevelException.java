@@ -5,7 +5,7 @@ public final class NewerLevelException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     NewerLevelException(int level, int supported) {
-        super("the cluster is at feature level " + level + ", and this version understands levels up to " + supported
+        super("the cluster is at feature level " + level + ", and this version supports levels up to " + supported
                 + ": it needs a newer version");
     }
 }

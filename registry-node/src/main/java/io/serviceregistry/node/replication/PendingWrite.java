@@ -150,7 +150,7 @@ final class PendingWrite {
         // Complete outside the lock, because the callers' continuations run here.
         done.completeExceptionally(
                 indeterminate
-                        ? new IndeterminateOutcomeException("the attempt was not answered in time")
+                        ? new IndeterminateOutcomeException("the write was not confirmed in time")
                         : new NotProposedException(reason));
     }
 

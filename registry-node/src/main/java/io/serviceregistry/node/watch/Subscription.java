@@ -196,7 +196,7 @@ public final class Subscription {
             }
             return true;
         } catch (RuntimeException e) {
-            LOG.error("A watch failed in a way that nobody expected", e);
+            LOG.error("Unexpected error in a watch", e);
             finish(e);
             return false;
         }
@@ -347,7 +347,7 @@ public final class Subscription {
             try {
                 outlet.end(cause);
             } catch (RuntimeException e) {
-                LOG.error("The reader of a watch could not be told of its end", e);
+                LOG.error("Failed to notify a watcher that its watch was closed", e);
             }
         }
     }

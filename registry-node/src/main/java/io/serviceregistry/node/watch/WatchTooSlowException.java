@@ -8,8 +8,8 @@ public final class WatchTooSlowException extends RuntimeException {
 
     public WatchTooSlowException(long resumeRevision) {
         super(
-                "the reader takes too little: it is behind by more changes than are kept, or has taken nothing for a minute;"
-                        + " the last revision sent is " + resumeRevision,
+                "the watcher is too slow: its unread changes are no longer retained, or it has read"
+                        + " nothing for a minute; the last revision sent is " + resumeRevision,
                 null,
                 false,
                 false);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FeatureLevelClusterTest {
     private static final int OLD = FeatureLevel.NEWEST;
     private static final int NEW = OLD + 1;
-    private static final String REFUSAL = "feature level " + NEW + ", and this version understands levels up to " + OLD;
+    private static final String REFUSAL = "feature level " + NEW + ", and this version supports levels up to " + OLD;
 
     /** Longer than the interval at which the leader polls all voters for their supported feature levels. */
     private static final Duration WHILE = Duration.ofSeconds(4);
