@@ -3,11 +3,11 @@ package io.serviceregistry.checks;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** Judges an address after its name was resolved. The very address that it lets pass is dialled. */
+/** Decides whether a probe may connect to an address. Applied after name resolution, to the exact address that is then used. */
 @FunctionalInterface
 public interface AddressRule {
     AddressRule ANY = address -> Optional.empty();
 
-    /** Why the address must not be dialled: the output of a critical finding. Called on any thread; never blocks. */
+    /** Returns why an address is forbidden, as the output of a critical probe result. Called on any thread; must not block. */
     Optional<String> findRefusal(InetSocketAddress address);
 }

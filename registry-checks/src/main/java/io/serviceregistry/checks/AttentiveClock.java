@@ -7,15 +7,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The time in which the thread of the checks could have asked and listened. It stands still while that thread is paused, starved or
- * behind with its queue. Confined to that thread.
+ * A clock for probe timeouts that excludes the time in which the probe thread was paused, starved or backlogged. Confined to that thread.
  *
- * <p>A punctual time-out proves little: the question may have left only a moment ago. So a timer beats all the while, and waits in
- * the same queue as the steps of the probes.
+ * <p>A timeout that fires on time does not prove that there was no pause: the request may have been sent only just before. Pauses are
+ * therefore measured by a periodic timer that shares its queue with the probes' tasks.
  */
 final class AttentiveClock {
     private static final long BEAT_NANOS = Duration.ofMillis(25).toNanos();
-    /** Timers are a little late on an idle machine too. */
+    /** Timer delay that does not count as a pause, because timers are slightly late even on an idle machine. */
     private static final long SLACK_NANOS = Duration.ofMillis(20).toNanos();
 
     private final ScheduledExecutorService thread;
@@ -25,7 +24,7 @@ final class AttentiveClock {
     private long lateFromNanos;
     private long lostNanos;
 
-    /** Beats from a reading on, for as long as it is {@code needed}. */
+    /** Creates a clock whose timer starts when the time is read, and runs while {@code needed} returns true. */
     AttentiveClock(ScheduledExecutorService thread, LongSupplier nanos, BooleanSupplier needed) {
         this.thread = thread;
         this.nanos = nanos;

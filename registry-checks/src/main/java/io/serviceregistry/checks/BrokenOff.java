@@ -5,7 +5,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.concurrent.CompletableFuture;
 
-/** The last handler of a connection or stream: whatever ends it before there is a finding is a critical one. */
+/** The last Netty handler of a probe's connection or stream. Fails the probe if the channel closes or breaks before a result. */
 final class BrokenOff extends ChannelInboundHandlerAdapter {
     private final CompletableFuture<Finding> finding;
 
@@ -20,7 +20,7 @@ final class BrokenOff extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        // Told before the streams of HTTP/2 are closed for it.
+        // A TLS handshake failure is signalled here before it closes the HTTP/2 streams.
         if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
             exceptionCaught(context, handshake.cause());
         }

@@ -13,13 +13,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs checks: thousands on one thread, since none waits for a service. All methods are for any thread.
+ * Runs thousands of health checks on one thread, with non-blocking I/O. Thread-safe.
  *
- * <p>Each probe has a connection of its own, so a service that takes no new connections fails. An output never quotes the
- * service, and is the same for the same finding: a check is no way to read what only the checker can reach.
+ * <p>Each probe opens its own connection, so a service that accepts no new connections fails. Check output never quotes the service's
+ * response and is the same for the same outcome, so a check cannot be used to read data that only the checker can reach.
  */
 public final class CheckEngine implements AutoCloseable {
-    /** Each holds a socket. Further probes wait, one for each check, and their time-out begins when they do. */
+    /** Maximum number of concurrent probes, each using a socket. Further probes are queued, and their timeout starts when they run. */
     public static final int MAX_UNDER_WAY = 2_048;
 
     private final EventLoopGroup loops;
@@ -27,63 +27,63 @@ public final class CheckEngine implements AutoCloseable {
     private final Dialler dialler;
     private final Timetable timetable;
 
-    /** Makes an engine whose threads are daemons, and have names that begin with {@code name}. */
+    /** Creates an engine with daemon threads whose names start with {@code name}. */
     public CheckEngine(String name, AddressRule rule) {
         this(name, rule, MAX_UNDER_WAY);
     }
 
-    /** The same for a process that can spare only so many sockets. */
-    @SuppressWarnings("deprecation") // a node that is embedded in Spring Boot 3 runs on its Netty 4.1
+    /** Creates an engine with a custom limit on concurrent probes, for a process that has few sockets to spare. */
+    @SuppressWarnings("deprecation") // a node embedded in Spring Boot 3 runs on Netty 4.1
     public CheckEngine(String name, AddressRule rule, int maxUnderWay) {
-        // Timers share the thread of the connections, so whatever holds up an answer makes its time-out late too.
+        // Timers run on the I/O thread, so a stall that delays a response also delays its timeout.
         loops = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
         lookups = new Lookups(new DefaultThreadFactory(name + "-names", true), InetAddress::getAllByName);
         dialler = new Dialler(loops, lookups, rule);
         timetable = new Timetable(loops.next(), System::nanoTime, new SplittableRandom(), maxUnderWay);
     }
 
-    /** Passes when the port takes a connection. Sends nothing, not even a handshake of TLS. */
+    /** Returns a prober that passes if the port accepts a TCP connection. It sends nothing, not even a TLS handshake. */
     public Prober tcp(Target target) {
         return dialler.prober(target, (channel, finding) -> finding.complete(Finding.passing("connected")));
     }
 
-    /** Sends an HTTP/1.1 request. The address rule applies to the target of each redirect. */
+    /** Returns a prober that sends an HTTP/1.1 request. The address filter also applies to the target of each redirect. */
     public Prober http(Target target, HttpQuestion question) {
         return dialler.prober(target, HttpProbe.talk(new HttpHop(target, question, 0), dialler.redirects()));
     }
 
-    /** Passes when {@code grpc.health.v1.Health} says that the service is serving; an empty name means the whole server. */
+    /** Returns a prober that passes if {@code grpc.health.v1.Health} reports SERVING. An empty service name means the whole server. */
     public Prober grpc(Target target, String service) {
         return grpc(target, service, Map.of());
     }
 
-    /** The same with metadata; {@code Host} replaces the authority. */
+    /** Returns a gRPC health prober that sends the given metadata. A {@code Host} entry replaces the authority. */
     public Prober grpc(Target target, String service, Map<String, String> headers) {
         return dialler.prober(
                 target, (channel, finding) -> new GrpcProbe(service, headers, finding).ask(channel, target));
     }
 
     /**
-     * Probes until the check is closed: first at once, or within an interval when many checks start together.
+     * Starts a periodic health check. The first probe runs immediately, or within one interval if many checks start together.
      *
-     * @param initial the status until enough probes in a row say otherwise
-     * @param listener gets <b>every</b> finding that is the status of the check, changed or not; a finding below its threshold is
-     *     not told. Called on the thread of all checks, so it never blocks.
+     * @param initial the status until enough consecutive probes change it
+     * @param listener receives <b>every</b> result that has met its threshold, even if the status is unchanged. Called on the probe thread,
+     *     so it must not block
      */
     public RunningCheck start(Prober prober, Schedule schedule, Health initial, Consumer<Finding> listener) {
         return RunningCheck.start(timetable, prober, schedule, initial, listener);
     }
 
     /**
-     * Probes once. Fails only if there was no room to try. Cancel it to give up.
+     * Runs a single probe. The future fails only if local resources prevented the attempt. Cancelling it aborts the probe.
      *
-     * @param last what was found before, if known: a probe that is likely to hang lets others go first
+     * @param last the previous result, if known; a probe that timed out last time has lower priority
      */
     public CompletableFuture<Finding> once(Prober prober, Duration timeout, @Nullable Finding last) {
         return timetable.probe(prober, timeout, last);
     }
 
-    /** Ends all checks and cancels their probes, without waiting for that. */
+    /** Stops all health checks and cancels their probes, without waiting for termination. */
     @Override
     public void close() {
         timetable.close();

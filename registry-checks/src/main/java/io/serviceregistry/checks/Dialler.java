@@ -23,15 +23,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Makes the connection of a probe, to an address that the rule has judged, and closes it when the probe has ended. */
+/** Opens the connection of a probe to an address that the filter allows, and closes it when the probe completes. */
 final class Dialler {
-    /** What a probe does with its connection; called on the connection's thread. */
+    /** The protocol exchange of a probe on an open connection. Called on the connection's event loop. */
     interface Talk {
         void begin(Channel channel, PendingFinding finding);
     }
 
-    private static final int MAX_ADDRESSES = 8; // of one name, tried in turn
-    /** A silent address makes way for the next after this, and is tried again. The last one has the rest of the time-out. */
+    private static final int MAX_ADDRESSES = 8; // per host name, tried in order
+    /**
+     * Connect timeout after which the next address is tried and this one is requeued. A sole remaining address gets the rest of the probe
+     * timeout.
+     */
     private static final int TURN_MILLIS = 400;
 
     private final EventLoopGroup loops;
@@ -49,14 +52,14 @@ final class Dialler {
         return () -> dial(host, new Attempt(loops.next(), target, talk, new PendingFinding(), false));
     }
 
-    /** Returns the dialler for the redirects of one check. */
+    /** Returns a connector for the redirects of one health check. */
     Redirects redirects() {
         return new Redirects();
     }
 
-    /** Connects to the targets of redirects. The rule applies to them as it does to the first target. */
+    /** Connects to the targets of redirects, applying the same address filter as to the first target. */
     final class Redirects {
-        /** Each host remembers its last addresses for an outage of DNS. */
+        /** The redirect hosts by name. Each caches its last addresses in case of a DNS outage. */
         private final Map<String, Lookups.Host> hosts = new ConcurrentHashMap<>();
 
         void follow(Target target, Talk talk, PendingFinding finding) {
@@ -95,12 +98,12 @@ final class Dialler {
     }
 
     /**
-     * All on the connection's thread, so that a talk has begun before anything is read.
+     * One connection attempt. Runs entirely on the connection's event loop, so that the protocol handlers are installed before any read.
      *
      * @param redirected true if the service chose the target, which the output must then not quote
      */
     private record Attempt(EventLoop loop, Target target, Talk talk, PendingFinding finding, boolean redirected) {
-        @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for a close
+        @SuppressWarnings("FutureReturnValueIgnored") // closing need not be awaited
         void connect(Queue<InetSocketAddress> addresses, String whyNone) {
             if (addresses.isEmpty()) {
                 finding.complete(Finding.critical(whyNone));
@@ -123,7 +126,7 @@ final class Dialler {
                             if (equals(context.pipeline().last())) {
                                 finding.complete(Finding.critical(FailureText.of(failure)));
                             } else {
-                                context.fireExceptionCaught(failure); // the talk may already have its result
+                                context.fireExceptionCaught(failure); // the protocol may already have a result
                             }
                         }
                     })

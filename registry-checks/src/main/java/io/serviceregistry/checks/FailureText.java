@@ -7,7 +7,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
 
-/** Why a connection has failed, in words that never quote the other side, as the messages of Netty's decoders do. */
+/** Describes a connection failure for check output. Unlike the messages of Netty's decoders, the text never quotes data from the peer. */
 final class FailureText {
     static final String OTHER_PROTOCOL = "answers in another protocol";
 
@@ -21,7 +21,7 @@ final class FailureText {
             } else if (cause instanceof SSLException) {
                 text = "TLS: the handshake has failed";
             } else if (cause instanceof IOException) {
-                // The innermost has the words of the system alone.
+                // The innermost IOException contains only the operating system's message.
                 text = Objects.requireNonNullElse(cause.getMessage(), "closed without an answer");
             }
         }
@@ -34,7 +34,7 @@ final class FailureText {
                 return "has expired, or is not valid yet";
             }
         }
-        // The JDK's HostnameChecker has no exception of its own.
+        // Matches on the message, because the JDK's HostnameChecker has no exception type of its own.
         return String.valueOf(refusal.getMessage()).matches("No (subject alternative|name matching).*")
                 ? "is for another host"
                 : "is not trusted";

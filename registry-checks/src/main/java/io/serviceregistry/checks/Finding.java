@@ -1,12 +1,12 @@
 package io.serviceregistry.checks;
 
 /**
- * What one probe has found.
+ * The result of one health check probe.
  *
- * @param output for people; cut to {@link #MAX_OUTPUT} characters
+ * @param output human-readable text, truncated to {@link #MAX_OUTPUT} characters
  */
 public record Finding(Health health, String output) {
-    /** At most 1 KB in UTF-8: an output goes into the log, and to every watcher. */
+    /** Maximum output length in code points (at most 1 KB in UTF-8), because the output is replicated and sent to every watcher. */
     public static final int MAX_OUTPUT = 256;
 
     public Finding {

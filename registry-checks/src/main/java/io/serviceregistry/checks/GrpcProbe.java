@@ -26,16 +26,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One call of {@code grpc.health.v1.Health/Check}, as a stream of HTTP/2 on the probe's connection. A channel of gRPC would dial by
- * itself, and again after a failure.
+ * Calls {@code grpc.health.v1.Health/Check} once, as an HTTP/2 stream on the probe's connection. A gRPC channel is not used because it
+ * would open its own connections and reconnect after a failure.
  *
- * <p>Request and answer have one field, number 1: on the wire they are a {@link StringValue} and an {@link Int32Value}.
+ * <p>Request and response each have only field 1, so on the wire they equal a {@link StringValue} and an {@link Int32Value}.
  */
 final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     private static final List<String> SERVING_STATUS = List.of("UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN");
     private static final int SERVING = 1;
-    private static final int PREFIX_BYTES = 5; // whether the message is compressed, and its length
-    private static final int MAX_ANSWER_BYTES = 1_024; // it has seven
+    private static final int PREFIX_BYTES = 5; // compression flag and message length
+    private static final int MAX_ANSWER_BYTES = 1_024; // a normal response has 7 bytes
 
     private final String service;
     private final Map<String, String> metadata;
@@ -66,7 +66,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
         });
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes the stream
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the stream
     private void send(Channel stream, Target target) {
         byte[] request = StringValue.of(service).toByteArray();
         stream.pipeline().addLast(this, new BrokenOff(finding));
@@ -94,7 +94,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     protected void channelRead0(ChannelHandlerContext context, Http2StreamFrame frame)
             throws InvalidProtocolBufferException {
         if (frame instanceof Http2DataFrame data) {
-            answer.put(data.content().nioBuffer()); // too much throws, and is another protocol
+            answer.put(data.content().nioBuffer()); // an overflow throws, and counts as a protocol error
         } else if (frame instanceof Http2HeadersFrame trailers && trailers.isEndStream()) {
             finding.complete(verdict(trailers.headers()));
         }

@@ -1,6 +1,6 @@
 package io.serviceregistry.checks;
 
-/** What a probe, or a row of them, comes to. From good to bad. */
+/** The status of a probe or health check, ordered from best to worst. */
 public enum Health {
     PASSING,
     WARNING,

@@ -15,12 +15,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of an HTTP probe. Redirects lead to the next hop by the rules of Go's HTTP client, which Consul uses.
+ * One request in the redirect chain of an HTTP probe. Redirects follow the rules of Go's HTTP client, which Consul uses.
  *
- * @param redirects how many redirects led here
+ * @param redirects the number of redirects before this request
  */
 record HttpHop(Target target, HttpQuestion question, int redirects) {
-    /** Go sends at most ten requests. */
+    /** Maximum number of redirects per probe. Matches Go's HTTP client, which sends at most ten requests. */
     static final int MAX_REDIRECTS = 9;
 
     private static final List<String> CREDENTIALS = List.of("Authorization", "WWW-Authenticate", "Cookie", "Cookie2");
@@ -54,7 +54,7 @@ record HttpHop(Target target, HttpQuestion question, int redirects) {
                 redirects + 1));
     }
 
-    /** Also adapts the headers to the target: credentials are sent only to the server that they were configured for. */
+    /** Returns the target of a redirect and adapts the headers to it: credentials go only to the server they were configured for. */
     private Optional<Target> findTarget(
             @Nullable String scheme, @Nullable String authority, Map<String, String> headers) {
         Matcher parts = AUTHORITY.matcher(Objects.requireNonNullElse(authority, ""));
@@ -78,7 +78,7 @@ record HttpHop(Target target, HttpQuestion question, int redirects) {
         return Optional.of(new Target(host, port, tls, target.skipVerify()));
     }
 
-    /** RFC 3986, section 5.2. */
+    /** Resolves a relative path and query against a base path (RFC 3986, section 5.2). */
     private static String resolve(String base, String path, @Nullable String query) {
         String basePath = base.split("\\?", 2)[0];
         if (path.isEmpty()) {

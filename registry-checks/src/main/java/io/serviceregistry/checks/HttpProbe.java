@@ -18,8 +18,8 @@ import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One HTTP request. The body is read to its end, so that the service logs no broken pipe, and is not kept. As in Consul, the status
- * decides even if the body is malformed, truncated or never ends.
+ * Sends one HTTP health check request. The body is read to its end and discarded, so that the service logs no broken pipe. As in Consul,
+ * the status code decides even if the body is malformed, truncated or never ends.
  */
 final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     static final String USER_AGENT = "registry-check";
@@ -30,7 +30,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     private final Dialler.Redirects redirects;
     private final PendingFinding finding;
     private final ResponseReader response;
-    /** A character for each byte, as in {@link #tail}: a chunk may end within a letter. */
+    /** The expected body text with one char per UTF-8 byte, like {@link #tail}, because a chunk may end within a multi-byte character. */
     private final String wanted;
 
     private String tail = "";

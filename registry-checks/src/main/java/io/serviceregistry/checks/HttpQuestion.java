@@ -12,17 +12,17 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * The request of an HTTP probe, and the responses that pass.
+ * The request that an HTTP probe sends, and the criteria for a passing response.
  *
  * @param method empty for GET
- * @param path with its query; empty for {@code /}. As in a URL, {@code /.//a} stands for {@code //a}
+ * @param path the path and query; empty for {@code /}. As in a URL, {@code /.//a} stands for {@code //a}
  * @param headers may replace {@code Host}, {@code User-Agent} and {@code Accept}
- * @param statuses those that pass; if empty, redirects are followed, 2xx passes and 429 warns
- * @param bodyContains text that the first megabyte of the body must have, in UTF-8; may be empty
+ * @param statuses the passing status codes; if empty, redirects are followed, 2xx passes and 429 warns
+ * @param bodyContains text that the first megabyte of the body must contain, in UTF-8; may be empty
  */
 public record HttpQuestion(
         String method, String path, Map<String, String> headers, List<Integer> statuses, String bodyContains) {
-    /** The registered range of 2xx. As {@code statuses} it differs from the default only in that redirects are critical. */
+    /** The registered 2xx status codes. Used as {@code statuses}, they differ from the default only in that redirects are critical. */
     public static final List<Integer> SUCCESSFUL =
             IntStream.rangeClosed(200, 226).boxed().toList();
 
@@ -38,7 +38,7 @@ public record HttpQuestion(
         statuses = List.copyOf(statuses);
     }
 
-    /** A GET that passes with 2xx. */
+    /** Returns a GET request that passes on any 2xx status. */
     public static HttpQuestion get(String path) {
         return new HttpQuestion("", path, Map.of(), List.of(), "");
     }
@@ -50,7 +50,7 @@ public record HttpQuestion(
         return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8));
     }
 
-    /** An explicit list of statuses applies to the first response, so that a check can expect or forbid a redirect. */
+    /** Returns true if a redirect is followed. With explicit statuses it is not, so that a check can expect or forbid a redirect. */
     boolean follows(int status) {
         return statuses.isEmpty() && REDIRECTS.contains(status);
     }
@@ -63,7 +63,7 @@ public record HttpQuestion(
         return warns && status == TOO_MANY_REQUESTS ? Health.WARNING : Health.CRITICAL;
     }
 
-    /** As browsers do, so that no blank or line break ends the line of the request. */
+    /** Percent-encodes all bytes but visible ASCII, as browsers do, so that a space or line break cannot terminate the request line. */
     static String escaped(byte[] path) {
         StringBuilder escaped = new StringBuilder();
         for (byte unit : path) {

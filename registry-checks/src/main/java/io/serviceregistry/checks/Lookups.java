@@ -14,17 +14,17 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Resolves names as the system does, with its hosts file and search domains. That blocks, so each name gets a thread for the while:
- * a name whose server is silent holds up no other.
+ * Resolves host names with the system resolver, including its hosts file and search domains. Each blocking lookup runs on its own thread,
+ * so an unresponsive name server does not delay other names.
  */
 final class Lookups {
-    /** Blocks, as {@link InetAddress#getAllByName} does. */
+    /** A blocking name lookup, like {@link InetAddress#getAllByName}. */
     interface Resolver {
         InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
     private static final long SLOW_MILLIS = 250;
-    private static final int MAX_THREADS = 128; // beyond them a probe is left out, and finds nothing
+    private static final int MAX_THREADS = 128; // beyond this, a probe is skipped and has no result
 
     private final Resolver resolver;
     private final ExecutorService threads;
@@ -39,7 +39,7 @@ final class Lookups {
         return new Host(name);
     }
 
-    /** The host of one check. It stays where it was while its name is slow or unknown: an outage of DNS takes no fleet out. */
+    /** The target host of a health check. Reuses its last addresses if a lookup is slow or fails, to survive a DNS outage. */
     final class Host {
         private final String name;
         private volatile List<InetAddress> last = List.of();
@@ -60,13 +60,13 @@ final class Lookups {
     }
 
     /**
-     * The addresses of a host; none if it is unknown.
+     * Returns the addresses of a host, or an empty list if it is unknown.
      *
-     * @throws RejectedExecutionException when too many names are being resolved
+     * @throws RejectedExecutionException if too many lookups are in progress
      */
     private CompletableFuture<List<InetAddress>> addressesOf(String host) {
         if (isAddress(host)) {
-            return CompletableFuture.completedFuture(resolve(host)); // only parsed
+            return CompletableFuture.completedFuture(resolve(host)); // an IP literal is parsed without blocking
         }
         CompletableFuture<List<InetAddress>> lookup =
                 underWay.computeIfAbsent(host, name -> CompletableFuture.supplyAsync(() -> resolve(name), threads));

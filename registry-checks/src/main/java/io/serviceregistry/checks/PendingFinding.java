@@ -4,17 +4,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The future of a probe that can say how far it has come. A time-out adds that to its output. Thread-safe. */
+/** The future result of a probe, with a progress message that is appended to the output if the probe times out. Thread-safe. */
 public final class PendingFinding extends CompletableFuture<Finding> {
     private volatile String soFar = "";
     private volatile @Nullable Finding atTimeout;
 
-    /** Replaces what was noted before. */
+    /** Replaces the progress message. */
     public void note(String progress) {
         soFar = progress;
     }
 
-    /** Empty while nothing is noted. */
+    /** Returns the progress message, or an empty string if none is set. */
     public String soFar() {
         return soFar;
     }

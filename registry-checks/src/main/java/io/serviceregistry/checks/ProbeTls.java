@@ -14,14 +14,14 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 
-/** TLS for the connection of a probe. Its contexts are made when the first probe needs one. */
+/** Adds TLS to the connections of probes. The SSL contexts are created on first use. */
 final class ProbeTls {
-    private static final int MAX_SESSIONS = 4_096; // to resume; some kilobytes each
+    private static final int MAX_SESSIONS = 4_096; // cached for resumption; a few kilobytes each
     private static final Map<Boolean, SslContext> BY_SKIP_VERIFY = new ConcurrentHashMap<>();
 
     private ProbeTls() {}
 
-    /** Adds TLS if the target has it, and offers the protocol by ALPN. */
+    /** Adds a TLS handler if the target uses TLS, and offers the protocol through ALPN. */
     static void addTo(Channel channel, Target target, Map<String, String> headers, String protocol) {
         if (!target.tls()) {
             return;
@@ -31,19 +31,19 @@ final class ProbeTls {
                 .computeIfAbsent(target.skipVerify(), ProbeTls::context)
                 .newHandler(channel.alloc(), name, target.port());
         SSLParameters parameters = tls.engine().getSSLParameters();
-        // Netty 4.2 compares names by default, 4.1 does not.
+        // Netty 4.2 verifies host names by default, but 4.1 does not.
         parameters.setEndpointIdentificationAlgorithm(target.skipVerify() ? "" : "HTTPS");
         parameters.setApplicationProtocols(new String[] {protocol});
         if (!Lookups.isAddress(name) && name.matches("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?")) {
-            // By itself the JDK names only hosts with a dot.
+            // By default, the JDK sends SNI only for host names that contain a dot.
             parameters.setServerNames(List.of(new SNIHostName(name)));
         }
         tls.engine().setSSLParameters(parameters);
-        tls.setHandshakeTimeoutMillis(0); // the probe has its own
+        tls.setHandshakeTimeoutMillis(0); // the probe timeout applies instead
         channel.pipeline().addLast(tls);
     }
 
-    /** What the server is asked for and its certificate must name: for a bare address the header Host, if there is one. */
+    /** Returns the name for SNI and certificate verification: the target host, or the Host header if the target is an IP address. */
     private static String nameOf(Target target, Map<String, String> headers) {
         return headers.entrySet().stream()
                 .filter(header -> header.getKey().equalsIgnoreCase("Host") && Lookups.isAddress(target.host()))

@@ -2,15 +2,15 @@ package io.serviceregistry.checks;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A way to ask a service how it is. */
+/** Probes the health of one service. */
 @FunctionalInterface
 public interface Prober {
     /**
-     * Begins one probe. Called on the thread of all checks, so it never blocks.
+     * Starts one probe. Called on the thread that all health checks share, so it must not block.
      *
-     * @return a future of this probe alone. The engine <b>cancels</b> it at the time-out and when the check is closed; the prober
-     *     then lets go of what the probe holds. A failure is a critical finding, but for {@code RejectedExecutionException}: the
-     *     prober had no room to try, which says nothing of the service.
+     * @return a new future for this probe. The engine <b>cancels</b> it on timeout and when the check is closed, and the prober must then
+     *     release the probe's resources. A failure counts as a critical result, except for {@code RejectedExecutionException}, which means
+     *     that local resources prevented the attempt
      */
     CompletableFuture<Finding> probe();
 }

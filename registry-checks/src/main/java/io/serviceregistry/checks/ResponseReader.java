@@ -15,10 +15,10 @@ import java.util.regex.Pattern;
  * smuggling. A probe reads a single response and closes the connection, so that risk does not apply here.
  */
 final class ResponseReader {
-    /** Go's limit. Only one line is buffered at a time. */
+    /** Maximum total size of the status, header and chunk size lines, as in Go's HTTP client. Only one line is buffered at a time. */
     private static final int MAX_LINES_BYTES = 10 << 20;
 
-    /** The rest of a longer line is discarded. */
+    /** Maximum buffered length of a line. The rest of a longer line is discarded. */
     private static final int MAX_LINE_BYTES = 16 << 10;
 
     private static final long UNTIL_CLOSED = Long.MAX_VALUE;
@@ -84,7 +84,7 @@ final class ResponseReader {
         return status;
     }
 
-    /** The {@code Location} header with one character per byte, or an empty string. */
+    /** Returns the {@code Location} header with one character per byte, or an empty string if it is absent. */
     String location() {
         return location;
     }

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A check that probes again and again. But for {@link #close}, it is confined to the thread of its timetable. */
+/**
+ * A health check that probes periodically and applies the success and failure thresholds. Confined to the probe thread, except for
+ * {@link #close}.
+ */
 public final class RunningCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningCheck.class);
 
@@ -17,12 +20,12 @@ public final class RunningCheck implements AutoCloseable {
     private final Consumer<Finding> listener;
 
     private boolean critical;
-    /** Findings in a row that speak against {@link #critical}. */
+    /** Number of consecutive probe results that contradict {@link #critical}. */
     private int dissent;
 
     private @Nullable Finding last;
     private boolean first = true;
-    /** The wait for the next probe, or the probe. */
+    /** The timer of the next probe, or the probe in progress. */
     private @Nullable Future<?> pending;
 
     private volatile boolean closed;
@@ -43,7 +46,7 @@ public final class RunningCheck implements AutoCloseable {
         return check;
     }
 
-    /** Ends the check and cancels its probe. A finding that is being told at this moment is the last. */
+    /** Stops the health check and cancels its probe. A listener call that is already in progress is the last. */
     @Override
     public void close() {
         closed = true;
@@ -76,7 +79,7 @@ public final class RunningCheck implements AutoCloseable {
         });
     }
 
-    /** Counts a finding; true when it is the status of the check. */
+    /** Counts a probe result, and returns true if it matches the check's status or has met the threshold to change it. */
     private boolean holds(Finding finding) {
         boolean failed = finding.health() == Health.CRITICAL;
         if (failed != critical && ++dissent < (failed ? schedule.failures() : schedule.successes())) {

@@ -5,19 +5,19 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * When a check probes, and how many probes it takes to change its status.
+ * The interval, timeout and thresholds of a health check.
  *
- * <p>A frozen service is critical within {@code max(interval × failures − 2 × timeout, interval + failures × timeout)}, and a second
- * opinion takes one more time-out. With the default time-out and two failures or more, both end before {@code interval × failures}.
- * Time in which the checker stands still, or has no place for a probe, comes on top.
+ * <p>A hung service becomes critical within {@code max(interval × failures − 2 × timeout, interval + failures × timeout)}, and confirmation
+ * by a second node takes one more timeout. With the default timeout and at least two failures, both finish within
+ * {@code interval × failures}. Time in which the checker is paused or the probe is queued is additional.
  *
- * @param interval from the start of a probe to the start of the next; probes of one check never overlap
- * @param successes probes in a row that pass or warn, before a critical check does
- * @param failures critical probes in a row, before the check is critical
+ * @param interval the time between the starts of two probes; probes of one check never overlap
+ * @param successes the number of consecutive passing or warning probes after which a critical check recovers
+ * @param failures the number of consecutive critical probes after which the check becomes critical
  */
 public record Schedule(Duration interval, Duration timeout, int successes, int failures) {
     private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(2);
-    /** Kept free after the last probe begins: for that probe, for a second opinion, and for the way to the readers. */
+    /** Number of timeouts reserved after the last probe starts: for that probe, for a second node's confirmation, and for propagation. */
     private static final int SPARE_TIMEOUTS = 3;
 
     public Schedule {
@@ -27,7 +27,10 @@ public record Schedule(Duration interval, Duration timeout, int successes, int f
         positive("failures", failures, failures);
     }
 
-    /** Two seconds, or as much as fits into {@code interval × failures}. Nothing fits with one failure, which may take the interval. */
+    /**
+     * Returns the default probe timeout: the longest that detects a failure within {@code interval × failures}, but at most two seconds.
+     * With a threshold of one failure no timeout achieves that, and the interval is the limit.
+     */
     public static Duration defaultTimeout(Duration interval, int failures) {
         int retries = failures - 1;
         Duration fitting =
@@ -35,7 +38,10 @@ public record Schedule(Duration interval, Duration timeout, int successes, int f
         return Collections.min(List.of(fitting, USUAL_TIMEOUT));
     }
 
-    /** The interval after a failure that is not yet the status. No shorter than need be: failures in a row are to outlast a hiccup. */
+    /**
+     * Returns the probe interval after a failure that has not yet met the threshold. It is as long as the detection deadline allows, so
+     * that a brief outage does not fail the check.
+     */
     Duration intervalInDoubt() {
         Duration fitting = interval.minus(timeout.multipliedBy(SPARE_TIMEOUTS).dividedBy(Math.max(1, failures - 1)));
         return Collections.max(List.of(fitting, Collections.min(List.of(timeout, interval))));

@@ -1,10 +1,10 @@
 package io.serviceregistry.checks;
 
 /**
- * Where a probe goes.
+ * The server that a probe connects to.
  *
- * @param host an address, IPv6 without brackets; or a name, whose answers the JVM keeps for 30 seconds
- * @param skipVerify with TLS, whether any certificate will do; else it names the host, and the JVM's trust store knows its issuer
+ * @param host an IP address (IPv6 without brackets), or a host name, whose addresses the JVM caches for 30 seconds
+ * @param skipVerify true to accept any TLS certificate; otherwise it must match the host and be trusted by the JVM's trust store
  */
 public record Target(String host, int port, boolean tls, boolean skipVerify) {
     static int defaultPort(boolean tls) {
@@ -15,7 +15,7 @@ public record Target(String host, int port, boolean tls, boolean skipVerify) {
         return bracketed() + ':' + port;
     }
 
-    /** Omits the default port: a server that enforces its canonical host name would redirect forever. */
+    /** Returns the {@code Host} header, without a default port: a server that enforces its canonical name would redirect forever. */
     String hostHeader() {
         return port == defaultPort(tls) ? bracketed() : authority();
     }

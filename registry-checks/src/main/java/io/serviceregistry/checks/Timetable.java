@@ -21,17 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When probes begin and end: spread over their interval, not too many at once, none beyond its time-out.
+ * Schedules probes: spreads them over their interval, limits their concurrency and enforces their timeouts.
  *
- * <p>Confined to one thread, which also completes all findings. Only {@link #execute}, {@link #probe} and {@link #close} are for
- * other threads.
+ * <p>Confined to one thread, which also completes all results. Only {@link #execute}, {@link #probe} and {@link #close} are thread-safe.
  */
 final class Timetable implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(Timetable.class);
 
     private static final long WARN_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long START_GAP_NANOS = Duration.ofMillis(5).toNanos();
-    /** Of one time-out; enough for a thread that loses half of its time. Beyond them a probe finds nothing. */
+    /**
+     * Maximum number of times that a timeout is extended for pauses, enough for a thread that is paused half the time. Beyond this, the
+     * probe has no result.
+     */
     private static final int MAX_EXTENSIONS = 10;
 
     private static final double JITTER = 0.04;
@@ -42,7 +44,7 @@ final class Timetable implements Executor {
     private final RandomGenerator random;
     private final int maxUnderWay;
     private final Set<Turn> waiting = new LinkedHashSet<>();
-    /** Those that hung last time. They get half of the places, so that thousands of them hold up no other check. */
+    /** Queued probes that timed out last time. They may use only half of the slots, so that thousands of them cannot delay other checks. */
     private final Set<Turn> waitingToHang = new LinkedHashSet<>();
 
     private final Set<Turn> underWay = new HashSet<>();
@@ -60,7 +62,7 @@ final class Timetable implements Executor {
         this.nextWarningNanos = nextStartNanos;
     }
 
-    /** One new check probes at once; many do so one after the other, all within their interval. */
+    /** Returns the time of a check's first probe: now for a single check, or staggered within the interval if many start together. */
     long firstTurnNanos(Duration interval) {
         long now = nanos.getAsLong();
         long wait = Math.max(0, nextStartNanos - now);
@@ -71,7 +73,7 @@ final class Timetable implements Executor {
         return now + wait;
     }
 
-    /** Never later than the interval. After its first probe a check takes any place in it, so that all spread evenly. */
+    /** Returns the time of the next probe, at most one interval away. After a check's first probe it is random, to spread checks evenly. */
     long nextTurnNanos(Duration interval, boolean anyPlace) {
         return nanos.getAsLong() + (long) (interval.toNanos() * (1 - random.nextDouble(anyPlace ? 1 : JITTER)));
     }
@@ -139,7 +141,7 @@ final class Timetable implements Executor {
         return pending.findSettled().orElse(Finding.critical(timedOut(timeout) + soFar));
     }
 
-    /** One probe: waits, is under way, ends. */
+    /** One probe, from being queued until it completes. */
     private final class Turn {
         private final CompletableFuture<Finding> finding = new CompletableFuture<>();
         private final List<Future<?>> held = new ArrayList<>();
@@ -182,14 +184,14 @@ final class Timetable implements Executor {
             } catch (RuntimeException e) {
                 fail(e);
             } catch (OutOfMemoryError e) {
-                fail(new RejectedExecutionException(e)); // how the JVM says that it gets no further thread
+                fail(new RejectedExecutionException(e)); // the JVM could not create a thread
             }
         }
 
-        /** Time in which the checker stood still is not the fault of the service, which gets it back. */
+        /** Times out a probe. The timeout is extended by any pauses of the checker, because the service did not cause them. */
         private void awaitTimeout(Future<?> probe, long dueNanos, int extensions) {
             if (probe.isDone()) {
-                return; // its finding is in the queue
+                return; // its result is already queued
             }
             long leftNanos = dueNanos - attentive.nowNanos();
             if (leftNanos <= 0) {

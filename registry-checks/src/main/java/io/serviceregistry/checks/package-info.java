@@ -1,6 +1,6 @@
 /**
- * The engine of health checks, for agents and for nodes. It probes by TCP, HTTP and gRPC on a schedule, and says what the probes
- * come to. It knows nothing of the registry and runs no commands: whoever may do that brings a prober of his own.
+ * The health check engine for agents and nodes. It runs TCP, HTTP and gRPC probes on a schedule and reports their results. It is
+ * independent of the registry and executes no commands; a caller that needs command checks supplies its own prober.
  */
 @NullMarked
 package io.serviceregistry.checks;

@@ -59,7 +59,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The probes, against servers of the test's own. */
+/** Tests TCP, HTTP and gRPC probes against servers that the test starts. */
 class CheckEngineTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
@@ -72,14 +72,17 @@ class CheckEngineTest {
     private final List<String> request = new ArrayList<>();
     private ServerSocket server;
 
-    /** As an operator adds a root. Probes read Java's roots once, and no other class of this module makes them. */
+    /**
+     * Adds a root CA to the JVM's trust store, as an operator would. Probes load it only once, and no other test in this module does so
+     * first.
+     */
     @BeforeAll
     static void trustARoot(@TempDir Path directory) throws Exception {
         root = new CertificateBuilder()
                 .subject("CN=root")
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
-        KeyStore roots = KeyStore.getInstance("JKS"); // whose certificates are read without the password
+        KeyStore roots = KeyStore.getInstance("JKS"); // JKS certificates are readable without the password
         roots.load(null, null);
         roots.setCertificateEntry("root", root.getCertificate());
         Path file = directory.resolve("roots.jks");
@@ -153,7 +156,7 @@ class CheckEngineTest {
                 .isEqualTo(Finding.critical("closed without an answer"));
     }
 
-    /** Each of these passes in Consul 1.7.3. A bar stands for CRLF. */
+    /** Each of these responses passes in Consul 1.7.3. A vertical bar stands for CRLF. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -429,7 +432,7 @@ class CheckEngineTest {
                     .forEach(request::add);
             connection.getOutputStream().write(answer.getBytes(UTF_8));
         } catch (SocketException | SSLException | UncheckedIOException ignored) {
-            // The probe has hung up, and its finding says why.
+            // The probe closed the connection, and its result contains the reason.
         }
     }
 

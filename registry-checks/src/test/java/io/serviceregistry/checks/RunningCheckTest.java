@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Schedule, thresholds and time-outs, on a thread and a clock that the test moves. */
+/** Tests the scheduling, thresholds and timeouts of health checks, with a manually driven event loop and clock. */
 class RunningCheckTest {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -217,7 +217,7 @@ class RunningCheckTest {
         return check;
     }
 
-    /** From the worst moment to freeze: right after an answer. */
+    /** Returns the time until a check becomes critical in the worst case, in which the service hangs right after a response. */
     private Duration untilCritical(Schedule schedule) {
         List<Long> toldNanos = new ArrayList<>();
         Prober freezing = () -> told.size() < 2 ? CompletableFuture.completedFuture(GOOD) : hang();
@@ -227,12 +227,12 @@ class RunningCheckTest {
         });
         while (told.size() < 3 && nowNanos < Duration.ofMinutes(10).toNanos()) {
             jump(Duration.ofMillis(25));
-            jump(Duration.ZERO); // a probe that follows at once
+            jump(Duration.ZERO); // runs a probe that is due immediately
         }
         return Duration.ofNanos(toldNanos.get(2) - toldNanos.get(1));
     }
 
-    /** Finds these, and has no room to try after them. */
+    /** Returns a prober that yields the given results, and then rejects all further probes. */
     private static Prober finding(Finding... findings) {
         Iterator<Finding> next = List.of(findings).iterator();
         return () -> next.hasNext()
@@ -256,6 +256,6 @@ class RunningCheckTest {
         nowNanos += time.toNanos();
         thread.advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
         thread.runPendingTasks();
-        thread.runPendingTasks(); // what the timers have left to do
+        thread.runPendingTasks(); // runs the tasks that the timers queued
     }
 }

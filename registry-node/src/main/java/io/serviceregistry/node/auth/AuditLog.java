@@ -34,21 +34,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A line of JSON for each change that a caller asks this node for. Any thread adds, one writes: a full or hanging disk costs lines,
- * which are counted, and holds up no call.
+ * Writes one JSON line for each change requested from this node. Any thread may add lines, and one thread writes them. A full or stalled
+ * disk never delays a request; the lines are dropped and counted instead.
  */
 public final class AuditLog {
-    /** Some seconds at the highest rates. */
+    /** Maximum number of queued audit lines: a few seconds' worth at the highest request rates. */
     static final int MAX_WAITING = 100_000;
 
-    /** Between two writes. More are counted: a stranger must not push the changes out of the file. */
+    /** Maximum number of denied requests logged per flush. The rest are only counted, so they cannot rotate changes out of the file. */
     static final int MAX_REFUSALS = 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
-    /** In ASCII, so that no text of a user breaks or turns a line. */
-
-    /** A holder, so that the mapper is created by the first line and not at the start. */
+    /** Lazily creates the JSON writer. It escapes non-ASCII characters, so that user input cannot break a line or reverse its direction. */
     private static final class Json {
         static final ObjectWriter WRITER = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
     }
@@ -74,31 +72,31 @@ public final class AuditLog {
         }
     }
 
-    /** True when an open registry is audited too. */
+    /** Returns true if changes are audited even while access control is not enforced. */
     public boolean isAlwaysOn() {
         return config.always();
     }
 
-    /** Adds what a call came to. */
+    /** Queues an audit line with the outcome of a request. */
     public void add(Identity caller, String what, String outcome, OptionalLong revision) {
         if (!waiting.offer(new Line(clock.wallMillis(), caller, what, outcome, revision))) {
             lost.increment();
         }
     }
 
-    /** Adds a call whose caller was not found to have the right to it. */
+    /** Queues an audit line for a request that was denied or could not be authorized. */
     public void addRefusal(Identity caller, String what, String outcome) {
         if (refusals.incrementAndGet() <= MAX_REFUSALS) {
             add(caller, what, outcome, OptionalLong.empty());
         }
     }
 
-    /** How many lines could not be written. */
+    /** Returns the number of audit lines that could not be written. */
     public long lost() {
         return lost.sum();
     }
 
-    /** Writes what waits. Blocks as the disk does. */
+    /** Writes the queued lines to the file. Blocks on disk I/O. */
     public synchronized void flush() {
         long more = refusals.getAndSet(0) - MAX_REFUSALS;
         if (more > 0) {
@@ -128,7 +126,7 @@ public final class AuditLog {
         }
     }
 
-    /** Anew each time, so that logrotate may move the file. */
+    /** Opens the audit file, rotating it if it is full. It is reopened for every flush, so that logrotate can move it. */
     private Writer open(Path file) throws IOException {
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) >= config.maxBytes()) {
             Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);

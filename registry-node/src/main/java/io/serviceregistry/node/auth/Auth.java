@@ -13,9 +13,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * All that one node keeps about its callers.
+ * The authentication, rate limiting and audit components of a node.
  *
- * @param closed true when the node asks for rights whatever its state says: no call gets in before a leader has closed the registry
+ * @param closed true if the node enforces access control regardless of the replicated setting, so that no request gets through before a
+ *     leader has enabled enforcement
  */
 public record Auth(
         boolean closed,
@@ -29,9 +30,9 @@ public record Auth(
     private static final long SWEEP_EVERY_SECONDS = 10;
 
     /**
-     * Reads the files.
+     * Creates the components and reads their files.
      *
-     * @throws StartException when one cannot be used
+     * @throws StartException if a file is unusable
      */
     public static Auth of(AuthConfig config, BudgetConfig budget, AuditConfig audit, Clock clock)
             throws StartException {
@@ -51,14 +52,14 @@ public record Auth(
                 new AuditLog(audit, clock));
     }
 
-    /** The rights of a state as this node goes by them. */
+    /** Returns the access control state of a view, with enforcement turned on if this node's configuration requires it. */
     public Access inForce(CatalogView view) {
         Access access = view.image().access();
         return closed ? access.asClosed() : access;
     }
 
-    /** Plans its work in the background. Each thread may block for as long as its file or the issuer does. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the threads report what fails on them
+    /** Schedules the background tasks. Each executor may block on file I/O or on requests to the JWT issuer. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the executors report failed tasks
     public void start(
             Duration reloadEvery,
             ScheduledExecutorService files,

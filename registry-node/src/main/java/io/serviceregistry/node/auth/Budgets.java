@@ -9,21 +9,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many calls a second each caller may make; a second's calls may come at once. Each kind has a budget of its own, so that reads and
- * writes never cost their caller a renewal. Thread-safe, never blocks.
+ * Limits the requests per second of each caller, with a burst of one second's worth. Each kind of request has its own limit, so that reads
+ * and writes cannot starve a caller's lease renewals. Thread-safe and non-blocking.
  *
- * <p>An account is one number, the time until which its calls are paid for: the generic cell rate algorithm of ITU-T I.371.
+ * <p>Implements the generic cell rate algorithm (GCRA) of ITU-T I.371: a caller's bucket is a single timestamp, at which it is full again.
  */
 public final class Budgets {
-    /** Of a kind. Whoever comes beyond is not counted until others are swept: a shared account would let a crowd shut newcomers out. */
+    /**
+     * Maximum number of callers tracked per kind of request. Further callers are not limited until idle ones are evicted, because a shared
+     * bucket would let a flood of callers lock out new ones.
+     */
     static final int MAX_ACCOUNTS = 100_000;
 
-    /** Of one address: a tenth of a processor with ES256. */
+    /** Maximum number of JWT signature verifications per second and client address: a tenth of a CPU core with ES256. */
     static final int SIGNATURES_A_SECOND = 100;
 
     private static final long SECOND_NANOS = 1_000_000_000;
 
-    /** What is counted apart. */
+    /** A kind of request with its own rate limit. */
     public enum Kind {
         READS,
         WRITES,
@@ -45,9 +48,9 @@ public final class Budgets {
     }
 
     /**
-     * Counts a call.
+     * Counts a request against the caller's rate limit.
      *
-     * @throws OverBudgetException when it is one too many; it costs nothing then
+     * @throws OverBudgetException if the limit is exceeded, in which case the request is not counted
      */
     public void spend(Kind kind, String caller) {
         int limit = limit(kind);
@@ -58,7 +61,8 @@ public final class Budgets {
         AtomicLong account = accounts.computeIfAbsent(caller, first -> new AtomicLong(clock.monotonicNanos()));
         while (true) {
             long paid = account.get();
-            long nowNanos = clock.monotonicNanos(); // afterwards: a thread that was held up must not see a debt
+            // Read after the bucket, so that a pause of this thread does not cause a false rejection.
+            long nowNanos = clock.monotonicNanos();
             long debt = Math.max(0, paid - nowNanos) + SECOND_NANOS / limit;
             if (debt > SECOND_NANOS) {
                 throw new OverBudgetException(caller, kind, limit);
@@ -69,7 +73,7 @@ public final class Budgets {
         }
     }
 
-    /** Forgets those who owe nothing. */
+    /** Evicts the callers whose buckets are full again. */
     void sweep() {
         long nowNanos = clock.monotonicNanos();
         paidUntilNanos.values().forEach(accounts -> accounts.values().removeIf(paid -> paid.get() - nowNanos < 0));

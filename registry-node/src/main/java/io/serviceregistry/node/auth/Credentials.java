@@ -10,19 +10,19 @@ import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** What a call shows, as its door found it. No record, so that nothing prints the token. */
+/** The token and client certificate that a request presents. Not a record, so that {@code toString} cannot leak the token. */
 public final class Credentials {
     public static final Credentials NONE = new Credentials("", Optional.empty());
 
-    /** Of the node itself, where its configuration tells it to write. Known by being this very object, so no request can show them. */
+    /** The credentials for writes that the node's own configuration causes. Compared by identity, so no request can present them. */
     public static final Credentials OF_THIS_NODE = new Credentials("", Optional.empty());
 
-    /** In any letter case (RFC 9110, 11.1). */
+    /** The prefix of a bearer token, matched case-insensitively (RFC 9110, section 11.1). */
     private static final String BEARER = "Bearer ";
 
     private static final String BASIC = "Basic ";
 
-    /** A bearer token, hashed once for all messages of a stream; {@code claims} is its name if it is one of the registry. */
+    /** A bearer token, hashed once for all messages of a stream. {@code claims} is the unverified name in a registry token. */
     record Token(String text, String hash, Optional<String> claims) {
         @Override
         public String toString() {
@@ -43,10 +43,11 @@ public final class Credentials {
     }
 
     /**
-     * Of a call.
+     * Returns the credentials of a request.
      *
-     * @param authorization all values of that header; two are no token, since a proxy might go by the other one
-     * @param session null in plaintext
+     * @param authorization all values of the {@code Authorization} header; multiple values are not a valid token, because a proxy might use
+     *     a different one
+     * @param session the TLS session, or null for plaintext
      */
     public static Credentials of(Iterable<String> authorization, @Nullable SSLSession session) {
         return new Credentials(
@@ -55,9 +56,10 @@ public final class Credentials {
     }
 
     /**
-     * Of a client of another system, which may not know bearer tokens. The user of Basic credentials means nothing.
+     * Returns the credentials of a third-party client that may not support bearer tokens. With Basic authentication, the password is the
+     * token and the user name is ignored.
      *
-     * @param found a token that goes before the header; null or blank without
+     * @param found a token that takes precedence over the header; null or blank if there is none
      */
     public static Credentials ofGuest(
             @Nullable String found, Iterable<String> authorization, @Nullable SSLSession session) {
@@ -89,7 +91,7 @@ public final class Credentials {
                         : Optional.empty());
     }
 
-    /** True when the header is there, with a token or not. */
+    /** Returns true if the request has an {@code Authorization} header, even one without a token. */
     boolean authorizes() {
         return authorizes;
     }

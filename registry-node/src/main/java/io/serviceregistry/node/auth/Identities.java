@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Finds out who shows some credentials. A token and a certificate together give two names. Thread-safe, never blocks. */
+/** Identifies callers by their credentials. A caller with both a token and a certificate has both names. Thread-safe and non-blocking. */
 public final class Identities {
     private final Operators operators;
     private final Optional<Jwts> jwts;
@@ -20,9 +20,9 @@ public final class Identities {
     }
 
     /**
-     * Who it is.
+     * Authenticates a caller.
      *
-     * @throws OverBudgetException when too many new JWTs come from his address
+     * @throws OverBudgetException if the caller's address exceeds the rate limit for verifying new JWTs
      */
     public Proof prove(Credentials credentials, String address) {
         Proof byToken = byToken(credentials, address);
@@ -30,7 +30,7 @@ public final class Identities {
         if (certificate == null) {
             return byToken;
         }
-        // A connection may outlive the certificate that it began with.
+        // The client certificate may expire while the connection is open.
         BooleanSupplier valid = () -> clock.wallMillis() <= certificate.expiresAtMillis();
         return valid.getAsBoolean()
                 ? byToken.and(certificate.name(), valid)

@@ -64,7 +64,7 @@ public final class IssuerKeys {
         }
     }
 
-    /** Empty until the issuer has answered once. */
+    /** Returns the issuer's public keys, or empty until the first successful fetch. */
     Optional<List<JWK>> current() {
         return keys.map(KeySet::keys);
     }

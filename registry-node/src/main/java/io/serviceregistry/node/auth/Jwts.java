@@ -21,20 +21,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the names in JWTs of one issuer. A signature costs up to some milliseconds, so each JWT is checked once and then known by its
- * hash. It holds until its {@code exp}, and while the issuer lists its key. Thread-safe, never blocks.
+ * Verifies the JWTs of one issuer and extracts the caller's names. Verifying a signature takes up to a few milliseconds, so results are
+ * cached by token hash. A JWT is valid until its {@code exp}, as long as the issuer publishes its key. Thread-safe and non-blocking.
  */
 final class Jwts {
-    /** Names are in every command of their caller. */
+    /** Maximum number of names per JWT. Limited because every logged command of the caller contains them. */
     static final int MAX_NAMES = 32;
 
-    /** Some 50 MB; JWTs beyond are checked each time. */
+    /** Maximum number of cached JWTs, about 50 MB. Further JWTs are verified on every request. */
     private static final int MAX_KNOWN = 100_000;
 
-    /** By how much the issuer's clock may be ahead: a JWT is often used in the second in which it was made. */
+    /** Tolerance for an issuer whose clock is ahead, because a JWT is often used in the second in which it was issued. */
     private static final long AHEAD_MILLIS = 60_000;
 
-    /** With public keys alone: by a MAC anybody could sign with a public key as the secret. */
+    /** The accepted signature algorithms, all asymmetric. With HMAC, an attacker could sign by using a public key as the secret. */
     private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
             JWSAlgorithm.RS256,
             JWSAlgorithm.RS384,
@@ -46,13 +46,13 @@ final class Jwts {
             JWSAlgorithm.ES384,
             JWSAlgorithm.ES512);
 
-    /** What a grant can name. */
+    /** Matches the names that can be the subject of a grant. */
     private static final Pattern NAME =
             Pattern.compile("[^\\p{C}*]{1," + (Identity.MAX_NAME_BYTES - Identity.JWT.length()) + '}');
 
     private record Checked(List<String> names, long expiresAtMillis, JWK key) {}
 
-    /** A JWT names nobody. */
+    /** Thrown if a JWT is invalid or cannot be verified. */
     private static final class WrongException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -96,24 +96,26 @@ final class Jwts {
             return Proof.flawed(address, new Proof.Flaw("the JWT " + e.getMessage(), e.ofThisNode));
         } catch (OverBudgetException e) {
             throw e;
-        } catch (ParseException | JOSEException | RuntimeException e) { // the last at odd headers and characters
+        // Malformed headers and characters cause runtime exceptions.
+        } catch (ParseException | JOSEException | RuntimeException e) {
             return Proof.flawed(
                     address,
                     "the token is neither one of this registry nor a signed JWT with claims of the types of RFC 7519");
         }
     }
 
-    /** Forgets those that have ended. */
+    /** Evicts cached JWTs that are no longer valid. */
     void sweep() {
         known.values().removeIf(checked -> !holds(checked));
     }
 
     /**
-     * Takes the compact form of RFC 7515 alone. The library skips padding, spare bits and foreign characters, so one JWT would have
-     * spellings enough to fill {@link #known}. By ECDSA it still has two, as issuers sign with s and with -s alike.
+     * Parses a JWT, accepting only the canonical compact form of RFC 7515. The library ignores padding, unused bits and invalid characters,
+     * so variants of one JWT could otherwise fill {@link #known}. An ECDSA JWT still has two variants, because issuers sign with both s and
+     * -s.
      *
-     * <p>One place for each signed part would not do: replicas that were given the same claims in the same second would push each other
-     * out, and spend their budget of signatures on it.
+     * <p>Caching one entry per signed payload would not work: replicas that received the same claims in the same second would evict each
+     * other and exhaust their rate limit for signature verification.
      */
     private static SignedJWT parse(String text) throws ParseException {
         for (String part : text.split("\\.", -1)) {
@@ -134,7 +136,7 @@ final class Jwts {
                 && keys.current().orElse(List.of()).contains(checked.key());
     }
 
-    /** The signature last, as it costs most. */
+    /** Validates the claims of a JWT, and its signature last because that is the most expensive step. */
     private Checked check(SignedJWT jwt, String address) throws WrongException, ParseException, JOSEException {
         JWTClaimsSet claims = jwt.getJWTClaimsSet();
         require(ALGORITHMS.contains(jwt.getHeader().getAlgorithm()), "is not signed by RSA or ECDSA");
@@ -150,7 +152,7 @@ final class Jwts {
         return new Checked(names(claim(claims.getClaims(), config.claim())), expiresAtMillis, signer(jwt, address));
     }
 
-    /** Follows a dotted path. A name may itself contain dots, as in {@code kubernetes.io} or a URL, so the longest match is first. */
+    /** Returns the JWT claim at a dotted path. Names such as {@code kubernetes.io} contain dots, so the longest match is tried first. */
     private static @Nullable Object claim(Map<?, ?> claims, String path) {
         Object found = claims.get(path);
         for (int dot = path.lastIndexOf('.'); found == null && dot > 0; dot = path.lastIndexOf('.', dot - 1)) {
@@ -186,7 +188,7 @@ final class Jwts {
                 }
             }
         }
-        // With an id, a key that fits is the one that was meant: the signature is wrong.
+        // If a known key matches the JWT's key id, the signature is invalid and fetching new keys would not help.
         boolean forged = jwt.getHeader().getKeyID() != null
                 && keys.current().orElse(List.of()).stream().anyMatch(fitting::matches);
         throw new WrongException(

@@ -15,21 +15,24 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The callers of this node that lack a right of their own, so that an operator sees them before he closes the registry. Thread-safe. */
+/**
+ * Tracks this node's callers that have no grant of their own for a permission that they use, so that an operator can review them before
+ * enforcing access control. Thread-safe.
+ */
 public final class MissingRights {
-    /** All fit into one answer. The one that was seen longest ago makes room. */
+    /** Maximum number of entries, which all fit into one response. The least recently seen entry is evicted. */
     static final int MAX_KEPT = 2_000;
 
     private static final long KEEP_NANOS = Duration.ofDays(1).toNanos();
 
-    /** The list is incomplete while callers that were seen so lately had to make room. */
+    /** The report is marked incomplete if an entry seen within this time has been evicted. */
     private static final long LATELY_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** Calls of one kind; see {@code registry.v1.MissingRight}. */
+    /** A permission that one caller lacked for one kind of request; see {@code registry.v1.MissingRight}. */
     public record Missing(
             Identity caller, String call, String missing, boolean allowedAsAnonymous, long calls, long ageMillis) {}
 
-    /** The latest first. */
+    /** The missing permissions, most recently seen first. */
     public record Report(List<Missing> missing, boolean incomplete) {}
 
     private record Call(Identity caller, Optional<Proof.Flaw> flaw, String what, Need need) {}
@@ -44,7 +47,7 @@ public final class MissingRights {
         this.clock = clock;
     }
 
-    /** Notes a call. */
+    /** Records a request whose caller lacks a permission. */
     public synchronized void note(Proof proof, String what, Need need) {
         seen.merge(
                 new Call(proof.identity(), proof.flaw(), what, need),
@@ -55,7 +58,7 @@ public final class MissingRights {
         }
     }
 
-    /** Those who still lack it by these grants. They are judged outside the lock, which every noted call takes. */
+    /** Returns the permissions that are still missing under the given grants. Evaluates them outside the lock that requests need. */
     public Report report(Access access) {
         Map<Call, Seen> calls;
         long nowNanos;

@@ -22,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who may do everything through this node: a file with lines of a name and the hash of a token. Whoever can write it could read the data
- * anyway. One thread reloads, any thread asks.
+ * The operators of this node, who have all permissions. They are listed in a file, one name and token hash per line; a user who can write
+ * that file could read the data anyway. One thread reloads the file, and any thread may look up tokens.
  *
- * <p>A wrong line stops the start. Later it names nobody while the others hold, so that a slip of the pen keeps nobody in who was taken
- * out with it.
+ * <p>An invalid line fails startup. On a reload it is ignored and the other lines take effect, so that a typo cannot prevent the removal of
+ * an operator.
  */
 public final class Operators {
     private static final Logger LOG = LoggerFactory.getLogger(Operators.class);
@@ -44,7 +44,7 @@ public final class Operators {
         }
     }
 
-    /** Reads the file again, and says once what is wrong with it. Blocks as the disk does. */
+    /** Reloads the operators file, and logs an error in it only once. Blocks on disk I/O. */
     public void reload() {
         Map<String, String> before = namesByHash;
         Optional<String> wrong = file.flatMap(this::read);
@@ -57,17 +57,17 @@ public final class Operators {
         }
     }
 
-    /** True for a node with such a file. */
+    /** Returns true if an operators file is configured. */
     public boolean areNamed() {
         return file.isPresent();
     }
 
-    /** The time that this takes tells of a hash at most, and no token follows from a hash. */
+    /** Returns the operator with this token hash. Timing can leak at most a hash, which does not reveal the token. */
     Optional<String> findName(String tokenHash) {
         return Optional.ofNullable(namesByHash.get(tokenHash));
     }
 
-    /** Answers with what is wrong. A file that is gone names nobody; one that cannot be read changes nothing. */
+    /** Loads the file and returns its error, if any. A missing file removes all operators; an unreadable file changes nothing. */
     private Optional<String> read(Path from) {
         String where = AuthConfig.OPERATORS + ": " + from + ": ";
         try {
@@ -99,7 +99,7 @@ public final class Operators {
             }
         }
         namesByHash = Map.copyOf(found);
-        // Never the line itself: it may be a token that was pasted in place of its hash.
+        // The error omits the line's content, which may be a token pasted in place of its hash.
         return wrong.stream()
                 .findFirst()
                 .map(number -> "line " + number + " names nobody (expected: a name of " + ClusterConfig.ID_RULE

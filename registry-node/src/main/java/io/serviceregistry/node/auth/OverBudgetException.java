@@ -2,7 +2,7 @@ package io.serviceregistry.node.auth;
 
 import java.util.Locale;
 
-/** A caller makes more calls than he may. Nothing of this one was done. */
+/** Thrown if a caller exceeds its rate limit. The request had no effect. */
 public final class OverBudgetException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -18,7 +18,7 @@ public final class OverBudgetException extends RuntimeException {
         this.limit = limit;
     }
 
-    /** Calls a second. */
+    /** Returns the rate limit in requests per second. */
     public int limit() {
         return limit;
     }

@@ -7,16 +7,17 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a node makes of credentials.
+ * The result of authenticating a caller's credentials.
  *
- * @param flaw what is wrong with them. An open registry overlooks it: proxies hand on credentials that were meant for themselves
- * @param holds asked by streams: whether the names are still his
+ * @param flaw why the credentials are invalid. Ignored while access control is not enforced, because proxies forward credentials that were
+ *     meant for themselves
+ * @param holds returns whether the credentials are still valid; polled by streams
  */
 public record Proof(Identity identity, Optional<Flaw> flaw, BooleanSupplier holds) {
     /**
-     * Why credentials name nobody, in words that repeat nothing of them.
+     * The reason why credentials are invalid. The text never quotes the credentials.
      *
-     * @param ofThisNode true when another node may be able to tell
+     * @param ofThisNode true if another node may be able to verify them
      */
     public record Flaw(String why, boolean ofThisNode) {}
 
@@ -36,7 +37,7 @@ public record Proof(Identity identity, Optional<Flaw> flaw, BooleanSupplier hold
         return new Proof(Identity.anonymous(address), Optional.of(flaw), () -> true);
     }
 
-    /** With one more name. */
+    /** Returns a copy with an additional caller name and the validity check of that name. */
     Proof and(String name, BooleanSupplier nameHolds) {
         List<String> names = new ArrayList<>(identity.names());
         names.add(name);

@@ -9,11 +9,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Tokens of the registry: {@code reg_NAME_SECRET}. The secret is 256 random bits, so a quick hash keeps it as well as a slow one. */
+/** Parses and hashes registry tokens, {@code reg_NAME_SECRET}. The secret has 256 random bits, so a fast hash is as safe as a slow one. */
 public final class TokenText {
     public static final String PREFIX = "reg_";
 
-    /** Claimed by a text that only begins as a token does. No grant has this name, and no part of the secret gets into a message. */
+    /** The name assigned to a malformed token. It matches no grant, and keeps parts of the secret out of messages. */
     public static final String UNREADABLE = "?";
 
     private static final int SECRET_DIGITS = 64;
@@ -21,7 +21,7 @@ public final class TokenText {
 
     private TokenText() {}
 
-    /** The SHA-256 of a text, in small hexadecimal digits. */
+    /** Returns the SHA-256 hash of a token in lower-case hexadecimal. */
     public static String hash(String token) {
         try {
             return HexFormat.of()
@@ -31,12 +31,12 @@ public final class TokenText {
         }
     }
 
-    /** A hash as people write it, in whichever letter case. */
+    /** Returns a hexadecimal SHA-256 hash in lower case, or empty if the text is not such a hash. */
     public static Optional<String> findHash(String text) {
         return HASH.matcher(text).matches() ? Optional.of(text.toLowerCase(Locale.ROOT)) : Optional.empty();
     }
 
-    /** True for a text that may have a secret in it, and is not to be repeated. */
+    /** Returns true if the text may contain a token secret, and so must not appear in messages. */
     public static boolean mayHoldSecret(String text) {
         return text.contains(PREFIX) && HASH.matcher(text).find();
     }

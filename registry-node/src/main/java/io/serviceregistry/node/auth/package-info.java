@@ -1,6 +1,6 @@
 /**
- * What one node knows of its callers, beside the replicated grants. It turns credentials into an identity, keeps budgets, notes who
- * lacks a right, and writes the audit log. It decides no right: the state does.
+ * Authentication, rate limiting, tracking of missing permissions, and the audit log of one node. Authorization is decided elsewhere, from
+ * the grants in the replicated state.
  */
 @NullMarked
 package io.serviceregistry.node.auth;

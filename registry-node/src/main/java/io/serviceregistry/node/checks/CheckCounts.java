@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The numbers of checks on this node. Thread-safe. */
+/** The counters behind this node's health check metrics. Thread-safe. */
 public final class CheckCounts {
-    /** What asking a second node came to. */
+    /** The outcome of requesting a second node to confirm a failed health check. */
     public enum Opinion {
         CONFIRMED,
         OVERRULED,
@@ -19,7 +19,7 @@ public final class CheckCounts {
     private final LongAdder owned = new LongAdder();
     private final LongAdder probes = new LongAdder();
 
-    /** In the whole catalog, whoever runs them. */
+    /** Returns the counter of health checks with a status in the whole catalog, regardless of which node runs them. */
     public LongAdder checks(CheckStatus status) {
         return checks.computeIfAbsent(status, first -> new LongAdder());
     }
@@ -32,7 +32,7 @@ public final class CheckCounts {
         return owned;
     }
 
-    /** Begun here, as an owner or for a second opinion. */
+    /** Returns the counter of probes started on this node, for its own checks or to confirm another node's result. */
     public LongAdder probes() {
         return probes;
     }

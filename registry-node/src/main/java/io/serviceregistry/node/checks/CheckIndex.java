@@ -21,11 +21,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks of the catalog. Apply only notes which instances with checks have changed; the thread of the checks reads those from the
- * view, and owns all else here. The whole catalog is read after a snapshot, or when too much was noted.
+ * An index of the health checks in the catalog. The apply thread only marks changed instances as dirty. The health check thread re-reads
+ * them from the view, and owns all other state. The whole catalog is re-read after a snapshot is installed, or if too many instances are
+ * dirty.
  */
 final class CheckIndex {
-    private static final int MAX_NOTED = 100_000; // reading everything is as quick then
+    private static final int MAX_NOTED = 100_000; // beyond this, a full scan is as fast
 
     private final Set<InstanceKey> noted = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean allNoted = new AtomicBoolean();
@@ -37,7 +38,7 @@ final class CheckIndex {
         this.counts = counts;
     }
 
-    /** For the thread of apply; true when there is something to catch up with. */
+    /** Marks changed instances that have health checks as dirty, and returns true if there were any. Called on the apply thread. */
     boolean note(List<ChangeSet> sets) {
         boolean any = false;
         for (ChangeSet set : sets) {
@@ -59,7 +60,7 @@ final class CheckIndex {
         allNoted.set(true);
     }
 
-    /** Reads what was noted, each time from a view taken after the note, and tells of the probed checks that came or went. */
+    /** Re-reads each dirty instance from a view taken after it was marked, and reports the probed checks that were added or removed. */
     void catchUp(Supplier<CatalogView> views, Consumer<ProbedCheck> cameOrWent) {
         if (allNoted.getAndSet(false)) {
             noted.addAll(checked.keySet());
@@ -101,7 +102,7 @@ final class CheckIndex {
                 .findFirst();
     }
 
-    /** Counts the checks of an instance in or out, and returns those with a probe. */
+    /** Adds {@code sign} to the status counters for each health check of an instance, and returns its checks that have a probe. */
     private List<ProbedCheck> count(@Nullable Instance instance, int sign) {
         if (instance == null) {
             return List.of();

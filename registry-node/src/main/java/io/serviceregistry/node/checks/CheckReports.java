@@ -15,10 +15,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The way of owners to the log and to other nodes. Confined to the thread of the checks. */
+/**
+ * Writes the results of this node's health checks to the Raft log, and has other nodes confirm failures. Confined to the health check
+ * thread.
+ */
 final class CheckReports implements OwnedCheck.Surroundings {
     private static final Duration WRITE_WITHIN = Duration.ofSeconds(5);
-    /** In registry time. A report that was held up in a stopped node must not undo what the next owner has found. */
+    /**
+     * Registry time after which a report is discarded, so that one delayed in a paused node cannot overwrite the result of the check's next
+     * owner.
+     */
     private static final Duration STALE_AFTER = WRITE_WITHIN.multipliedBy(2);
 
     private final Views views;

@@ -5,11 +5,11 @@ import io.serviceregistry.node.core.model.InstanceKey;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to the {@link ClusterChecks} of the other nodes. Thread-safe, never blocks; answers complete on any thread. */
+/** Sends requests to the {@link ClusterChecks} of other nodes. Thread-safe and non-blocking; futures complete on any thread. */
 public interface CheckerPeers extends AutoCloseable {
     CompletableFuture<Pulse> pulse(String nodeId, Duration timeout);
 
-    /** Has a node probe the check with this fingerprint; fails when the node cannot tell. */
+    /** Requests a node to run one probe of the health check with this fingerprint. Fails if that node cannot produce a result. */
     CompletableFuture<Finding> secondOpinion(String nodeId, InstanceKey key, long check, Duration timeout);
 
     @Override

@@ -7,13 +7,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The nodes that serve, as one node sees them, and which of them has a check: each check ranks the nodes by a hash. So a node that
- * comes or goes moves its own share alone.
+ * Assigns health checks to the nodes that this node considers available, by rendezvous hashing. If a node joins or leaves, only its own
+ * share of the checks moves.
  *
- * <p>Nodes need not see the same. The first that serves in a check's ranking owns it in its own view, so none is left out; two
- * owners for a while only probe twice.
+ * <p>Nodes need not agree on availability. The highest-ranked available node always considers itself the owner, so every check has one. A
+ * check that temporarily has two owners is merely probed twice.
  *
- * @param zones by node id
+ * @param zones the zone of each available node, by node id
  */
 record Checkers(Map<String, String> zones) {
     static final Checkers NONE = new Checkers(Map.of());
@@ -30,7 +30,7 @@ record Checkers(Map<String, String> zones) {
         return zones.keySet().stream().max(ranking(check)).filter(node::equals).isPresent();
     }
 
-    /** Who gives the second opinion: in another zone than the owner, if a node serves there. */
+    /** Returns the node that confirms a failure of the check, preferring one in a different zone than the check's owner. */
     Optional<String> findWitness(String owner, ProbedCheck check) {
         return zones.keySet().stream()
                 .filter(node -> !node.equals(owner))
@@ -38,7 +38,7 @@ record Checkers(Map<String, String> zones) {
                         .thenComparing(ranking(check)));
     }
 
-    /** The same in every release, or checks would have no owner during an upgrade. */
+    /** Ranks nodes for a health check. The ranking must be the same in every release, or checks would have no owner during an upgrade. */
     private static Comparator<String> ranking(ProbedCheck check) {
         return Comparator.comparingLong(node ->
                 new Fingerprint(0).add(node).add(check.key()).add(check.name()).value());

@@ -26,16 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's share of the checks: starts and ends them as instances and nodes come and go. A check that changes its owner goes on
- * from the status in the log.
+ * Runs this node's share of the cluster's health checks, starting and stopping them as instances and nodes come and go. A check that moves
+ * to another node continues from its replicated status.
  *
- * <p>All methods are for any thread, and hand over to the thread of the checks. Until an instance has a probe there is no engine,
- * and while none has one no node is called.
+ * <p>All methods are thread-safe and delegate to the health check thread. The probe engine is created on first use, and other nodes are
+ * polled only while some instance has a probe.
  */
 public final class ClusterChecks implements ChangeFollower {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterChecks.class);
 
-    /** Longer than an election takes, so that one moves no checks. */
+    /** Maximum staleness at which a node still runs health checks. Longer than a leader election, so that an election moves no checks. */
     private static final Duration MAX_AGE = Duration.ofSeconds(5);
 
     private final SelfConfig self;
@@ -57,10 +57,10 @@ public final class ClusterChecks implements ChangeFollower {
     private record Run(RunningCheck probing, OwnedCheck reporting) {}
 
     /**
-     * Runs nothing until it follows the replica's changes.
+     * Creates the coordinator, which is idle until it is subscribed to the replica's changes.
      *
-     * @param reach makes of the configured rules those that hold
-     * @param executor one thread; drops what comes after its end
+     * @param reach maps the configured address rule to the one that is enforced
+     * @param executor a single thread that discards tasks after shutdown
      */
     public ClusterChecks(
             NodeConfig config,
@@ -94,7 +94,7 @@ public final class ClusterChecks implements ChangeFollower {
         wake();
     }
 
-    /** To be called once a second. */
+    /** Polls the other nodes and retries pending reports. Must be called once a second. */
     public void tick() {
         if (anyProbes) {
             handOver(() -> {
@@ -104,12 +104,15 @@ public final class ClusterChecks implements ChangeFollower {
         }
     }
 
-    /** For another node. */
+    /** Reports to another node whether this node can run health checks. */
     public CompletableFuture<Pulse> pulse() {
         return CompletableFuture.supplyAsync(this::ownPulse, executor);
     }
 
-    /** For another node: probes the check with this fingerprint. Fails when this node cannot tell; cancel it to give up. */
+    /**
+     * Runs one probe of the health check with this fingerprint, on behalf of another node. The future fails if this node cannot produce a
+     * result. Cancelling it aborts the probe.
+     */
     public CompletableFuture<Finding> secondOpinion(InstanceKey key, long fingerprint) {
         CompletableFuture<CompletableFuture<Finding>> begun = CompletableFuture.supplyAsync(
                 () -> index.find(key, fingerprint)
@@ -128,7 +131,7 @@ public final class ClusterChecks implements ChangeFollower {
         return counts;
     }
 
-    /** Ends all probes. The other nodes take the checks when this one no longer answers. */
+    /** Stops all probes. The other nodes take over the checks once this node stops responding. */
     public void close() {
         closed = true;
         probes.close();
@@ -191,7 +194,7 @@ public final class ClusterChecks implements ChangeFollower {
     private void handOver(Runnable step) {
         executor.execute(() -> {
             if (closed) {
-                return; // it hears no other node any more, and would take all their checks
+                return; // a closed node reaches no peers and would claim all checks
             }
             try {
                 step.run();

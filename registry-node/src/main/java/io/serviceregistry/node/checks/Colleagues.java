@@ -17,13 +17,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** The other nodes as checkers: who serves, and their second opinions. Confined to the thread of the checks, as its futures are. */
+/**
+ * Tracks which nodes can run health checks, and requests them to confirm failures. Confined to the health check thread, which also
+ * completes its futures.
+ */
 final class Colleagues {
-    /** More would only wait there. Checks that are critical already get half. */
+    /** Maximum concurrent confirmation requests per node; more would only queue there. Checks that are already critical get half. */
     private static final int MAX_QUESTIONS_TO_A_NODE = CheckEngine.MAX_UNDER_WAY;
 
     private static final Duration PULSE_WITHIN = Duration.ofSeconds(2);
-    /** Beyond the time-out: a probe waits for its turn when thousands hang. */
+    /** Added to the probe timeout of a confirmation request, because the probe is queued if thousands of others hang. */
     private static final Duration TURN_WITHIN = Duration.ofMinutes(1);
 
     private final String self;
@@ -50,7 +53,7 @@ final class Colleagues {
         return checkers;
     }
 
-    /** Asks all members whether they serve, unless that is under way. */
+    /** Polls all members for whether they can run health checks, unless a poll is already in progress. */
     void callTheRoll(Pulse own, Runnable ifChanged) {
         if (calling) {
             return;
@@ -81,14 +84,14 @@ final class Colleagues {
         checkers = new Checkers(zones);
         questions.forEach((node, open) -> {
             if (!checkers.has(node)) {
-                open.forEach(question -> question.cancel(false)); // to be put to another node
+                open.forEach(question -> question.cancel(false)); // retried on another node
             }
         });
         questions.keySet().retainAll(zones.keySet());
         ifChanged.run();
     }
 
-    /** A cluster of one has nobody to ask, and takes its own word. A node of a larger one never does. */
+    /** Requests another node to confirm a failed health check. Only a single-node cluster accepts its own result instead. */
     CompletableFuture<Finding> secondOpinion(ProbedCheck check, Finding own, boolean urgent) {
         if (cluster.members().stream().allMatch(member -> member.id().equals(self))) {
             return CompletableFuture.completedFuture(own);

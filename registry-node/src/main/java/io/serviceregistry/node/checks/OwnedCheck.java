@@ -9,26 +9,31 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From what an owner finds to what the log says, for one check. Confined to the thread of the checks.
+ * Updates the replicated status of one health check from the probe results of the node that owns it. Confined to the health check thread.
  *
- * <p>A finding that passes or warns is proof by itself. A critical one may be the owner's own fault, so a second node probes, and
- * <em>its</em> finding counts. That holds while the check is critical too: an owner with a broken network neither takes an instance
- * out nor keeps it out. Without a second opinion nothing changes.
+ * <p>A passing or warning result is accepted directly. A critical result may be caused by the owner itself, so a second node probes, and
+ * <em>its</em> result counts. This also applies while the check is critical, so an owner with a broken network can neither mark an instance
+ * unhealthy nor keep it so. If no second node responds, the status is unchanged.
  */
 final class OwnedCheck {
-    /** Why a check does not pass may change with each probe. The log and all watchers hear of it no more often. */
+    /**
+     * Minimum interval between updates of a non-passing check's output alone. The output may change with every probe, and each update is
+     * logged and sent to all watchers.
+     */
     static final Duration NEW_REASON_AFTER = Duration.ofMinutes(1);
 
-    /** Port to the rest of the cluster. Its futures complete on the thread of the checks. */
+    /** Access to the replicated state and to other nodes. Its futures complete on the health check thread. */
     interface Surroundings {
         Optional<Finding> findLogged(ProbedCheck check);
 
-        /** Is {@code urgent} when the instance still gets calls. */
+        /**
+         * Requests a probe from a second node. {@code urgent} is true if the check is not yet critical, so the instance still gets traffic.
+         */
         CompletableFuture<Finding> secondOpinion(ProbedCheck check, Finding own, boolean urgent);
 
         CompletableFuture<?> report(ProbedCheck check, Finding finding);
 
-        /** Calls {@link OwnedCheck#settle} in a while: the next probe may be an hour away. */
+        /** Calls {@link OwnedCheck#settle} again soon, because the next probe may be an hour away. */
         void tryAgain(OwnedCheck check);
     }
 
@@ -36,14 +41,14 @@ final class OwnedCheck {
     private final Surroundings cluster;
     private final Clock clock;
 
-    /** The owner's newest; null before the first, and once the check is given up. */
+    /** This node's latest check result; null before the first result and after the check is stopped. */
     private @Nullable Finding own;
 
     private boolean givenUp;
     private boolean settling;
-    /** The second node has reached what the owner cannot, whose row of failures then proves nothing. */
+    /** True if a second node reached the service while this node could not, so that this node's consecutive failures prove nothing. */
     private boolean overruled;
-    /** Second opinions in a row against the log. */
+    /** Number of consecutive results from a second node that contradict the replicated status. */
     private int dissent;
 
     private long newReasonAtNanos;
@@ -55,7 +60,7 @@ final class OwnedCheck {
         this.newReasonAtNanos = clock.monotonicNanos();
     }
 
-    /** Takes a finding that has met its threshold. */
+    /** Handles a check result that has met its success or failure threshold. */
     void found(Finding finding) {
         if (givenUp) {
             return;
@@ -73,7 +78,7 @@ final class OwnedCheck {
         own = null;
     }
 
-    /** Brings the log in line with the newest finding, one step at a time. */
+    /** Updates the replicated status to match the latest check result, with at most one update in progress. */
     void settle() {
         Finding finding = own;
         if (finding == null || settling) {
@@ -93,7 +98,7 @@ final class OwnedCheck {
 
     private CompletableFuture<Void> weigh(Finding second) {
         if (own == null || !isCritical(own)) {
-            return CompletableFuture.completedFuture(null); // overtaken
+            return CompletableFuture.completedFuture(null); // superseded by a newer result, or stopped
         }
         overruled |= !isCritical(second);
         int needed =

@@ -25,14 +25,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * All that decides what a check probes, and nothing of what it has found: while this stays equal, the check runs on.
+ * The definition of a health check that has a probe, without its result. The check keeps running as long as its definition stays equal.
  *
- * @param uri of the endpoint that the probe names; empty if the instance no longer has it
+ * @param uri the address of the probed endpoint; empty if the instance no longer has that endpoint
  */
 record ProbedCheck(InstanceKey key, long leaseId, String name, Probe probe, String uri) {
     private static final Set<String> WITH_TLS = Set.of("https", "grpcs", "wss");
 
-    /** Those checks of an instance that have a probe. */
+    /** Returns the health checks of an instance that have a probe. */
     static List<ProbedCheck> of(Instance instance) {
         List<ProbedCheck> probed = new ArrayList<>();
         for (Check check : instance.spec().checks()) {
@@ -47,7 +47,7 @@ record ProbedCheck(InstanceKey key, long leaseId, String name, Probe probe, Stri
         return probed;
     }
 
-    /** Names it to another node. */
+    /** Returns a hash that identifies this health check in requests to other nodes. */
     long fingerprint() {
         return new Fingerprint(0).add(leaseId).add(name).add(probe).add(uri).value();
     }
@@ -78,14 +78,14 @@ record ProbedCheck(InstanceKey key, long leaseId, String name, Probe probe, Stri
         };
     }
 
-    /** What the log says of it; empty when it is gone. */
+    /** Returns the replicated result of this health check, or empty if the check no longer exists. */
     Optional<Finding> findLogged(CatalogView view) {
         return view.find(key)
                 .flatMap(found -> found.instance().spec().findCheck(name))
                 .map(check -> new Finding(Health.valueOf(check.status().name()), check.output()));
     }
 
-    /** Takes effect only while lease and probe are still these. */
+    /** Returns the command that reports a check result. It takes effect only if the lease and probe are unchanged. */
     ReportCheck report(Finding finding) {
         return new ReportCheck(
                 key, leaseId, name, CheckStatus.valueOf(finding.health().name()), finding.output(), probe);

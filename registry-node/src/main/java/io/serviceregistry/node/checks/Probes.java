@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The engine of a node, made when the first probe needs it. Thread-safe. */
+/** The health check engine of a node, created when the first probe needs it. Thread-safe. */
 final class Probes {
     private final NodeConfig config;
     private final AddressRule rule;
@@ -55,7 +55,7 @@ final class Probes {
             int sockets = (int) Math.min(CheckEngine.MAX_UNDER_WAY, PortLimits.filesForProbes(config));
             engine = new CheckEngine(config.node().id() + "-probes", rule, sockets);
             if (closed) {
-                engine.close(); // and runs nothing
+                engine.close(); // a closed engine runs no probes
             }
         }
         return engine;

@@ -3,9 +3,9 @@ package io.serviceregistry.node.checks;
 import java.util.Set;
 
 /**
- * What a node says of itself as a checker.
+ * A node's report of whether it can run health checks, and of its location.
  *
- * @param addresses the IP addresses of its machine
+ * @param addresses the IP addresses of the node's host
  */
 public record Pulse(boolean serving, String zone, Set<String> addresses) {
     public Pulse {

@@ -23,11 +23,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Where a node does not probe unless {@code checks.allow} says so: whoever may register an instance must not send requests to what
- * only nodes can reach. Thread-safe.
+ * Blocks probes to loopback, link-local and node addresses unless {@code checks.allow} permits them. This prevents server-side request
+ * forgery by clients that may register instances. Thread-safe.
  */
 final class TargetRules implements AddressRule {
-    /** Where clouds serve credentials outside the link-local ranges: Alibaba, Azure, and AWS and Google by IPv6. */
+    /** Cloud metadata addresses outside the link-local ranges, which serve credentials: Alibaba, Azure, and AWS and Google over IPv6. */
     private static final Set<String> METADATA = Set.of(
             "100.100.100.200",
             "168.63.129.16",
@@ -35,7 +35,7 @@ final class TargetRules implements AddressRule {
             "fd00:ec2:0:0:0:0:0:23",
             "fd20:ce:0:0:0:0:0:254");
 
-    /** The first 96 bits of IPv6 addresses that stand for an IPv4 address: mapped (RFC 4291), and NAT64 (RFC 6052). */
+    /** The 96-bit prefixes of IPv6 addresses that embed an IPv4 address: IPv4-mapped (RFC 4291) and NAT64 (RFC 6052). */
     private static final Set<String> WRAPPERS = Set.of("00000000000000000000ffff", "0064ff9b0000000000000000");
 
     private static final int WRAPPER_BYTES = 12;
@@ -45,7 +45,7 @@ final class TargetRules implements AddressRule {
     private final List<Integer> doorPorts;
     private final Map<String, Set<String>> machines = new ConcurrentHashMap<>();
 
-    /** The doors of other protocols are taken to have the same ports on all nodes. */
+    /** Creates the filter. Assumes that the Eureka, Consul and DNS APIs use the same ports on all nodes. */
     TargetRules(NodeConfig config, Cluster cluster) {
         this.allowed = config.checks().allowed();
         this.cluster = cluster;
@@ -73,13 +73,13 @@ final class TargetRules implements AddressRule {
                         + " of the nodes");
     }
 
-    /** A node may listen at all addresses of its machine, and the list of members names only some. */
+    /** Records all IP addresses of a node's host. The node may listen on all of them, while the member list contains only some. */
     void learn(String nodeId, Set<String> addresses) {
         machines.put(nodeId, addresses);
         machines.keySet().removeIf(id -> cluster.find(id).isEmpty());
     }
 
-    /** As {@link #learn} takes them. */
+    /** Returns the IP addresses of this host, in the format that {@link #learn} expects. */
     static Set<String> addressesOfThisMachine() {
         try {
             return NetworkInterface.networkInterfaces()
@@ -87,7 +87,7 @@ final class TargetRules implements AddressRule {
                     .map(address -> plain(address).getHostAddress())
                     .collect(Collectors.toUnmodifiableSet());
         } catch (SocketException e) {
-            return Set.of(); // a sandbox may hide them; those of the list of members are left
+            return Set.of(); // hidden in some sandboxes; the member list still applies
         }
     }
 
@@ -108,12 +108,12 @@ final class TargetRules implements AddressRule {
         return cluster.members().stream().flatMap(member -> member.addresses().byPort().values().stream());
     }
 
-    /** A connection to 0.0.0.0 or :: goes to this machine too. */
+    /** Returns true for loopback addresses, and for 0.0.0.0 and ::, which also connect to this host. */
     private static boolean isLoopback(InetAddress address) {
         return address.isLoopbackAddress() || address.isAnyLocalAddress();
     }
 
-    /** Without name and scope, and as IPv4 if it stands for such an address. */
+    /** Strips the host name and scope from an address, and unwraps an IPv4 address that is embedded in IPv6. */
     private static InetAddress plain(InetAddress address) {
         byte[] bytes = address.getAddress();
         boolean wrapped =

@@ -1,6 +1,6 @@
 /**
- * The checks that the cluster runs. Each has one owner among the nodes that serve, and is critical only when a second node finds the
- * same. Nothing of this is in the log but the changes that owners report.
+ * Health checks that the cluster runs. Each check is owned by one available node, and becomes critical only if a second node confirms the
+ * failure. Only changes of check results are written to the Raft log.
  */
 @NullMarked
 package io.serviceregistry.node.checks;

@@ -3,25 +3,25 @@ package io.serviceregistry.node.service;
 import io.serviceregistry.node.auth.Budgets;
 import java.util.Locale;
 
-/** What a caller may want, as the gate is asked for it. */
+/** The kind of an API request, which determines its rate limit and whether it needs a ready node. */
 public enum Action {
-    /** To look at nodes and the cluster. */
+    /** Reads the status of nodes and of the cluster. */
     LOOK(false, Budgets.Kind.READS),
-    /** To read the catalog. */
+    /** Reads the service catalog. */
     READ(true, Budgets.Kind.READS),
-    /** To be told of its changes. */
+    /** Watches the service catalog for changes. */
     WATCH(true, Budgets.Kind.WATCHES),
-    /** To register instances, change and remove them. */
+    /** Registers, updates or deregisters instances. */
     REGISTER(true, Budgets.Kind.WRITES),
-    /** To keep them alive. */
+    /** Renews leases. */
     RENEW(true, Budgets.Kind.RENEWALS),
-    /** To overrule what instances say of themselves. */
+    /** Sets or clears a status override, or ends self-preservation of a service. */
     OVERRULE(true, Budgets.Kind.WRITES),
-    /** To change rights. */
+    /** Changes permissions. */
     GRANT(true, Budgets.Kind.WRITES),
-    /** To take all that there is along. */
+    /** Downloads a backup of the whole state. */
     BACK_UP(true, Budgets.Kind.READS),
-    /** To change who belongs to the cluster, and who leads. */
+    /** Changes the cluster membership or the leader. */
     MANAGE(false, Budgets.Kind.WRITES);
 
     private final boolean needsReadyNode;
@@ -32,7 +32,7 @@ public enum Action {
         this.budget = budget;
     }
 
-    /** False for what helps a node that is in trouble, and is possible in whatever state it is. */
+    /** Returns false for diagnostic and recovery actions, which are allowed even if the node is not ready. */
     boolean needsReadyNode() {
         return needsReadyNode;
     }
@@ -41,7 +41,7 @@ public enum Action {
         return budget;
     }
 
-    /** For people. */
+    /** Returns the action's name in lower case, for display. */
     String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }

@@ -33,12 +33,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators do. Thread-safe, never blocks.
+ * API operations for operators: status, membership, leadership and status overrides. Thread-safe and non-blocking.
  *
- * <p>Looking is always possible, in whatever state the node is. The rest throws and completes as in {@link Registrations}.
+ * <p>Status requests are served even if the node is not ready. The other methods fail like those of {@link Registrations}.
  */
 public final class Administration {
-    /** The rule of an override's status. */
+    /** The statuses that a status override may set, as shown in validation errors. */
     public static final String OVERRIDE_RULE = "DRAINING, OUT_OF_SERVICE or DOWN";
 
     static final int MAX_REASON_BYTES = 255;
@@ -47,7 +47,7 @@ public final class Administration {
 
     private static final Duration ASK_MEMBER_FOR = Duration.ofSeconds(1);
 
-    /** A member, and what it says of itself when it answered. */
+    /** A cluster member and its status, which is empty if the member did not respond. */
     public record MemberReport(Member member, boolean voter, Optional<NodeStatus> status) {}
 
     private final Cluster cluster;
@@ -81,17 +81,17 @@ public final class Administration {
         this.timer = timer;
     }
 
-    /** What this node knows of itself, for whoever asks for it. */
+    /** Returns the status of this node, without the services that the caller may not see. */
     public CompletableFuture<NodeStatus> status(Caller caller) {
         return look(caller).thenApply(shown -> self().showing(shown));
     }
 
-    /** The same, for the header of another answer. */
+    /** Returns the status of this node without authorization, for use in response headers. */
     public NodeStatus self() {
         return ownStatus.get();
     }
 
-    /** The members in the order of their ids, each asked now. */
+    /** Queries the status of every member, and returns the members sorted by id. */
     public CompletableFuture<List<MemberReport>> members(Caller caller) {
         return look(caller).thenCompose(this::askAll);
     }
@@ -105,7 +105,7 @@ public final class Administration {
                 .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
     }
 
-    /** What this node has seen of the cluster since it started, the newest first. */
+    /** Returns the cluster events that this node has observed since it started, newest first. */
     public CompletableFuture<List<ClusterEvent>> events(Caller caller) {
         return look(caller)
                 .thenApply(shown -> diary.events().stream()
@@ -113,7 +113,7 @@ public final class Administration {
                         .toList());
     }
 
-    /** Lets a caller look; answers with which held services, {@code namespace/service}, he may hear of. */
+    /** Authorizes a status request. Returns a filter for the services ({@code namespace/service}) that the caller may see. */
     private CompletableFuture<Predicate<String>> look(Caller caller) {
         return admission
                 .judgeLocally(admission.admit(caller, Action.LOOK, Need.ANY_GRANT))
@@ -124,19 +124,19 @@ public final class Administration {
                 });
     }
 
-    /** The clock that the events are dated by. */
+    /** Returns the current time of the wall clock that timestamps cluster events. */
     public long wallMillis() {
         return diary.wallMillis();
     }
 
-    /** Hands leadership to a member, or to any other than the present leader. */
+    /** Transfers leadership to the given member, or to any other member if {@code nodeId} is empty. */
     public CompletableFuture<Void> transferLeadership(Caller caller, Optional<String> nodeId) {
         return manage(
                 caller,
                 "transfer leadership" + nodeId.map(id -> " to " + Quoted.of(id)).orElse(""),
                 "leadership has not moved in time",
                 () -> {
-                    // Behind the gate, as the error names the members.
+                    // Validated only after authorization, because the error lists the cluster members.
                     if (nodeId.isPresent() && cluster.find(nodeId.get()).isEmpty()) {
                         List<String> ids =
                                 cluster.members().stream().map(Member::id).toList();
@@ -146,7 +146,7 @@ public final class Administration {
                 });
     }
 
-    /** Adds a member; when the time is over it may still come to that. */
+    /** Adds a member to the cluster. The change may still complete after the request times out. */
     public CompletableFuture<Void> addMember(Caller caller, Member member) {
         return manage(
                 caller,
@@ -155,7 +155,7 @@ public final class Administration {
                 () -> control.add(member));
     }
 
-    /** Removes a member; when the time is over it may still come to that. */
+    /** Removes a member from the cluster. The change may still complete after the request times out. */
     public CompletableFuture<Void> removeMember(Caller caller, String nodeId) {
         if (!ClusterConfig.isId(nodeId)) {
             throw new InvalidFieldException("node_id", nodeId, ClusterConfig.ID_RULE);
@@ -204,7 +204,7 @@ public final class Administration {
         return answer;
     }
 
-    /** Sets or replaces the override of a scope, registered or not; {@code expiresAfterMillis} 0 means never. */
+    /** Sets or replaces a status override, even if no instance is registered in its scope. An expiry of 0 means never. */
     public CompletableFuture<Position> setOverride(
             Caller caller,
             @Nullable RequestId request,
@@ -225,12 +225,12 @@ public final class Administration {
         return submit(caller, request, command);
     }
 
-    /** Lifts the override of a scope. */
+    /** Removes the status override of an instance, service or zone. */
     public CompletableFuture<Position> clearOverride(Caller caller, @Nullable RequestId request, OverrideScope scope) {
         return submit(caller, request, new ClearOverride(InstanceRules.scope(scope)));
     }
 
-    /** Ends the hold of a service. */
+    /** Ends self-preservation for a service. */
     public CompletableFuture<Position> releaseHold(Caller caller, @Nullable RequestId request, ServiceKey service) {
         return submit(caller, request, new ReleaseHold(InstanceRules.service("", service)));
     }
@@ -243,7 +243,7 @@ public final class Administration {
     }
 
     private CompletableFuture<MemberReport> ask(Member member, Predicate<String> shown) {
-        // While the membership changes no set is committed; then the configuration's word counts.
+        // During a membership change there is no committed voter set, so every configured member counts as a voter.
         boolean voter = consensus
                 .committedVoters()
                 .map(voters -> voters.contains(member.id()))

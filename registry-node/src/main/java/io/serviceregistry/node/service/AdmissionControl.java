@@ -17,16 +17,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * The gate that each use case asks: may this caller do that, here and now? Thread-safe, never blocks.
+ * Authenticates, rate-limits and authorizes every API request. Thread-safe and non-blocking.
  *
- * <p>{@link #admit} finds out who he is, counts the call, and looks whether this node can serve. His rights are then judged by a state. A
- * refusal by this node's own state is first confirmed with the leader, so a grant holds on every node once it is acknowledged.
+ * <p>{@link #admit} checks that this node can serve, identifies the caller and applies the rate limit. Permissions are checked afterwards,
+ * against a view of the replicated state. A denial by the local state is first confirmed with the leader, so a grant is effective on every
+ * node as soon as it is acknowledged.
  */
 public final class AdmissionControl {
-    /** For calls that need no majority: without one they are refused after this time. */
+    /** Maximum time to wait for the leader to confirm a denial, for requests that need no quorum. */
     private static final Duration CONFIRM_WITHIN = Duration.ofSeconds(1);
 
-    /** Calls that this node's state refuses, and that wait to hear the leader. Each may hold a command. */
+    /** Maximum number of locally denied requests that wait for confirmation by the leader. Each may retain a command. */
     static final int MAX_IN_DOUBT = 2_000;
 
     private final Readiness readiness;
@@ -38,7 +39,9 @@ public final class AdmissionControl {
     private final LongAdder anonymousCalls = new LongAdder();
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
 
-    /** {@code witness} is told who asks for what, whether he gets in or not. */
+    /**
+     * @param witness notified of the caller and action of every request, whether or not it is admitted
+     */
     public AdmissionControl(
             Readiness readiness, Auth auth, Views views, ReadBarrier barrier, BiConsumer<Caller, Action> witness) {
         this.readiness = readiness;
@@ -48,32 +51,32 @@ public final class AdmissionControl {
         this.witness = witness;
     }
 
-    /** How many calls came without a name. */
+    /** Returns the number of requests from anonymous callers. */
     public long anonymousCalls() {
         return anonymousCalls.sum();
     }
 
-    /** From now on every request is refused. */
+    /** Rejects all further requests that need a ready node, because the node is shutting down. */
     public void stop() {
         stopping.complete(null);
     }
 
-    /** Ends what would not end by itself: runs when requests are refused for good, within {@link #stop}; at once if they are. */
+    /** Runs a task when {@link #stop} is called, or immediately if it already was. Used to close long-lived streams. */
     public void whenStopping(Runnable end) {
         var unused = stopping.thenRun(end);
     }
 
     /**
-     * Lets a request in that needs these rights.
+     * Admits a request, and returns a ticket with the permissions that it needs.
      *
-     * @throws NotServingException when it must go elsewhere
-     * @throws OverBudgetException when its caller makes too many
+     * @throws NotServingException if the caller must use another node
+     * @throws OverBudgetException if the caller exceeds its rate limit
      */
     Pass admit(Caller caller, Action action, Need... needs) {
         return admit(caller, action, false, needs);
     }
 
-    /** The same for a read, which a node that is not ready may serve if the caller accepts data of unknown age. */
+    /** Admits a read. A node that is not ready may still admit it if the caller accepts data of unknown age. */
     Pass admitRead(Caller caller, Action action, ReadOptions read, Need... needs) {
         return admit(caller, action, read.acceptsUnknownAge(), needs);
     }
@@ -95,16 +98,16 @@ public final class AdmissionControl {
         if (pass.identity().isAnonymous()) {
             anonymousCalls.increment();
         }
-        // Who merely claims a name does not spend its budget.
+        // Unauthenticated callers are limited by address, so they cannot exhaust the limit of a name that they claim.
         boolean named = !pass.identity().isAnonymous() && pass.findRights(view).isPresent();
         auth.budgets().spend(action.budget(), named ? pass.identity().toString() : caller.address());
-        if (action != Action.RENEW || !pass.isAllowedBy(view)) { // else the service of each lease is noted
+        if (action != Action.RENEW || !pass.isAllowedBy(view)) { // allowed renewals are tracked per lease instead
             pass.noteMissing(view, pass.needs());
         }
         return pass;
     }
 
-    /** Judges a call that needs no majority. Without one this node's state decides, if it has ever caught up. */
+    /** Authorizes a request that needs no quorum. If no quorum confirms a denial, the local state decides, if it has caught up. */
     CompletableFuture<Rights> judgeLocally(Pass pass) {
         CatalogView view = views.current();
         if (pass.isAllowedBy(view)) {
@@ -118,14 +121,17 @@ public final class AdmissionControl {
         });
     }
 
-    /** Keeps a command out of the log that apply would refuse anyway: strangers cost no disk. */
+    /** Authorizes a command before it is proposed, so that unauthorized callers cause no writes to the Raft log. */
     CompletableFuture<?> judgeBeforeTheLog(Pass pass) {
         return pass.isAllowedBy(views.current())
                 ? CompletableFuture.completedFuture(null)
                 : confirmedView(pass, pass.caller().budget()).thenApply(pass::require);
     }
 
-    /** Judges a change of members, which the leader alone takes: by a linearizable view, wherever a revocation could matter. */
+    /**
+     * Authorizes a change that the state machine does not check, such as a membership change. Uses a linearizable view if the caller's
+     * permission could have been revoked.
+     */
     CompletableFuture<ReadView> judgeLinearizably(Pass pass) {
         CatalogView view = views.current();
         boolean beyondDoubt =
@@ -141,12 +147,15 @@ public final class AdmissionControl {
         return view().foundingId();
     }
 
-    /** What this node has. */
+    /** Returns this node's current catalog view, which may be stale. */
     CatalogView view() {
         return views.current();
     }
 
-    /** A linearizable view. Strangers have only so many places to wait for one, and take none from callers that are known here. */
+    /**
+     * Returns a linearizable view. Only a limited number of locally denied requests may wait for one, so that they cannot crowd out
+     * authorized callers.
+     */
     CompletableFuture<CatalogView> confirmedView(Pass pass, Duration within) {
         if (pass.isAllowedBy(views.current())) {
             return barrier.await(within);
@@ -156,7 +165,7 @@ public final class AdmissionControl {
                 : CompletableFuture.failedFuture(new TooManyWaitingException(MAX_IN_DOUBT));
     }
 
-    /** The audit line of a change that begins now. */
+    /** Starts the audit record of a change. Nothing is logged if auditing is off for this request. */
     Audit audit(Pass pass, Supplier<String> what) {
         boolean wanted = auth.audit().isAlwaysOn()
                 || auth.inForce(views.current()).closed()
@@ -173,8 +182,8 @@ public final class AdmissionControl {
         if (staleReads && acceptsUnknownAge) {
             return;
         }
-        // Writes too: what they are good for is counted from this node's registry time, which is old until it catches
-        // up.
+        // Writes are rejected too: their deadline is based on this node's registry time, which is stale until it
+        // catches up.
         readiness.notReadyReason().ifPresent(reason -> {
             throw staleReads
                     ? new NotServingException(
@@ -183,15 +192,15 @@ public final class AdmissionControl {
         });
     }
 
-    /** Why a node that stops refuses a request, or ends a stream. */
+    /** Returns the error with which a stopping node rejects requests and closes streams. */
     public static NotServingException stopping() {
         return new NotServingException(Reason.STOPPING, "the node is stopping");
     }
 
     /**
-     * Stops a request that was let in before this node's state was found wrong, and would be answered from it now.
+     * Fails an admitted request if this node's state has since been found to diverge from that of the majority.
      *
-     * @throws NotServingException when it must go elsewhere
+     * @throws NotServingException if the state has diverged
      */
     public void requireRightState() {
         readiness.divergence().ifPresent(difference -> {

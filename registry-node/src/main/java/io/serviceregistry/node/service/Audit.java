@@ -24,9 +24,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The audit line of one change, added when its outcome is known. */
+/** Writes the audit log entry of one change as soon as its outcome is known. */
 record Audit(Optional<AuditLog> log, Identity caller, Supplier<String> what) {
-    /** Answers with the same outcome. */
+    /** Logs the outcome of a change when it completes, and returns a future with the same outcome. */
     <T> CompletableFuture<T> of(CompletableFuture<T> change, Function<T, OptionalLong> revision) {
         return log.map(lines -> change.whenComplete((done, failure) -> {
                     if (failure == null) {
@@ -62,7 +62,7 @@ record Audit(Optional<AuditLog> log, Identity caller, Supplier<String> what) {
         }
     }
 
-    /** A caller's command in a few words: without metadata, in which people keep secrets, and without hashes. */
+    /** Returns a short description of a command for the audit log. Omits token hashes and metadata, which may contain secrets. */
     static String words(Command command) {
         if (command instanceof RegisterInstance register) {
             return "register " + register.spec().key();

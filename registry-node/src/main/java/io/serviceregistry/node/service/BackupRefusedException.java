@@ -1,6 +1,6 @@
 package io.serviceregistry.node.service;
 
-/** This node gives no backup now: as many as may be are under way, or nobody takes this one. Thrown often, so without a trace. */
+/** Thrown if too many backups are in progress on this node, or if the client stops reading its backup. Has no stack trace. */
 public final class BackupRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -7,18 +7,13 @@ import io.serviceregistry.node.time.Clock;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds the state that a backup is made of. Thread-safe, never blocks. */
+/** Authorizes backup requests and provides the state to back up. Thread-safe and non-blocking. */
 public final class Backups {
     private final String version;
     private final Reads reads;
     private final AdmissionControl admission;
     private final Clock clock;
 
-    /**
-     * Of a node.
-     *
-     * @param version the node's
-     */
     public Backups(String version, ReadConsistency reads, AdmissionControl admission, Clock clock) {
         this.version = version;
         this.reads = new Reads(reads, admission);
@@ -27,11 +22,11 @@ public final class Backups {
     }
 
     /**
-     * The state to write: immutable, so that the registry goes on meanwhile.
+     * Returns an immutable view of the state to back up, so that the registry keeps serving during the backup.
      *
-     * @return completes exceptionally as every read does
-     * @throws InvalidFieldException when the options contradict each other
-     * @throws NotServingException when another node must be asked
+     * @return a future that fails like any other read
+     * @throws InvalidFieldException if the read options contradict each other
+     * @throws NotServingException if the caller must use another node
      */
     public CompletableFuture<ReadView> state(Caller caller, ReadOptions read) {
         read.check("read");
@@ -41,12 +36,12 @@ public final class Backups {
                 .of(reads.view(pass, read), from -> OptionalLong.of(from.state().revision()));
     }
 
-    /** The version of this node. */
+    /** Returns the software version of this node. */
     public String version() {
         return version;
     }
 
-    /** The wall time, for people. */
+    /** Returns the wall-clock time, for display only. */
     public long wallMillis() {
         return clock.wallMillis();
     }

@@ -4,13 +4,13 @@ import io.serviceregistry.node.auth.Credentials;
 import java.time.Duration;
 
 /**
- * Who asks, and for how long. The door that a call comes through makes it, and each use case is told first of all.
+ * The address, timeout and credentials of an API request. Created by the protocol server, and the first argument of every API operation.
  *
- * @param address where the call comes from, or whom a trusted proxy forwards it for; empty when it does not know
- * @param budget how long the answer may take
+ * @param address the client's address, as seen directly or as reported by a trusted proxy; empty if unknown
+ * @param budget the request timeout
  */
 public record Caller(String address, Duration budget, Credentials credentials) {
-    /** His budget, for a step that takes no longer than this. */
+    /** Returns the smaller of the request timeout and {@code bound}. */
     Duration within(Duration bound) {
         return budget.compareTo(bound) < 0 ? budget : bound;
     }

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Whole views, for a door that keeps an index of its own and shows of it what a caller's rights allow. Thread-safe, never blocks. */
+/**
+ * Provides whole catalog views to protocol servers that maintain their own index and filter it by the caller's permissions. Thread-safe and
+ * non-blocking.
+ */
 public final class CatalogReads {
     private final Reads reads;
     private final WatchHub hub;
@@ -30,44 +33,44 @@ public final class CatalogReads {
         hub.addListener(listener);
     }
 
-    /** A view with the caller's rights in it; throws and completes as {@link Discovery} does. */
+    /** Returns a catalog view with the caller's permissions. Fails like the methods of {@link Discovery}. */
     public CompletableFuture<ReadView> view(Caller caller, ReadOptions read, Need... needs) {
         return reads.view(reads.admission().admitRead(caller, Action.READ, read, needs), read);
     }
 
-    /** A linearizable view for an owner who is about to write. Of the budget for renewals, which no lookup can use up. */
+    /** Returns a linearizable view for a client about to register. Uses the renewal rate limit, which lookups cannot exhaust. */
     public CompletableFuture<ReadView> viewToWrite(Caller caller, String namespace) {
         Pass pass = reads.admission().admit(caller, Action.RENEW, Need.of(Verb.REGISTER, Scope.somethingIn(namespace)));
         return reads.view(pass, ReadOptions.LINEARIZABLE);
     }
 
     /**
-     * What this node has, to keep an index current. No caller is answered without a {@link #view} of his own.
+     * Returns this node's current view without authorization, for updating an index. Responses must be authorized through {@link #view}.
      *
-     * @throws NotServingException while the state is found wrong
+     * @throws NotServingException if this node's state has diverged
      */
     public CatalogView current() {
         reads.admission().requireRightState();
         return reads.admission().view();
     }
 
-    /** As {@link ChangeHistory#findBetween}. */
+    /** Returns the changes between two revisions; see {@link ChangeHistory#findBetween}. */
     public Optional<List<ChangeSet>> findChanges(long afterRevision, long toRevision) {
         return hub.history().findBetween(afterRevision, toRevision);
     }
 
-    /** All instances of a namespace, by service and id. */
+    /** Returns all instances of a namespace, sorted by service and instance id. */
     public static Stream<InstanceView> instances(CatalogView view, String namespace) {
         return view.services(namespace, "", Integer.MAX_VALUE).stream()
                 .flatMap(service -> view.views(service).stream());
     }
 
-    /** When an instance of a service last changed or left; 0 while the service has none. */
+    /** Returns the revision at which an instance of the service last changed or was removed, or 0 if the service has no instances. */
     public static long modifiedRevision(CatalogView view, ServiceKey service) {
         return view.findService(service).map(Service::modifiedRevision).orElse(0L);
     }
 
-    /** When rights last changed. */
+    /** Returns the revision at which permissions last changed. */
     public static long rightsRevision(CatalogView view) {
         return view.image().access().revision();
     }

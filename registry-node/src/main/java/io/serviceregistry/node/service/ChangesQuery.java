@@ -4,13 +4,13 @@ import io.serviceregistry.node.core.model.ChangeReason;
 import java.util.List;
 
 /**
- * Which changes of the past are asked for.
+ * The filters of a query for recent catalog changes.
  *
- * @param service a part of the service's name; empty for all
- * @param instanceId a part of the instance's id; empty for all
- * @param reasons any of these; none for all
- * @param sinceMillis the first registry time
- * @param untilMillis the last registry time; 0 for now
+ * @param service a substring of the service name; empty matches all
+ * @param instanceId a substring of the instance id; empty matches all
+ * @param reasons the change reasons to include; empty matches all
+ * @param sinceMillis the earliest registry time, inclusive
+ * @param untilMillis the latest registry time, inclusive; 0 for no limit
  */
 public record ChangesQuery(
         String namespace,

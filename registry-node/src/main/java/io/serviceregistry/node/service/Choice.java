@@ -6,22 +6,22 @@ import io.serviceregistry.node.service.Discovery.Filter;
 import io.serviceregistry.node.service.ServiceQuery.PreferredZone;
 
 /**
- * Which instances of a service are wanted, checked and with the defaults filled in. Equal choices choose alike.
+ * Validated criteria for selecting instances of a service, with defaults applied. Equal criteria select the same instances.
  *
- * @param preferredZone empty for no preference; then {@code minInZone} means nothing, and is 1
+ * @param preferredZone empty for no preference, in which case {@code minInZone} is 1 and ignored
  */
 public record Choice(Filter filter, Selector selector, String preferredZone, int minInZone) {
-    /** The most instances that may be asked for: as many as a service has by default. */
+    /** Upper bound on instance counts in a query. Equals the default limit of instances per service. */
     static final int MAX_INSTANCES = 100_000;
 
     private static final int DEFAULT_MIN_IN_ZONE = 1;
 
-    /** All that filter and selector keep, wherever they are. */
+    /** Returns criteria without a zone preference. */
     static Choice of(Filter filter, Selector selector) {
         return new Choice(filter, selector, "", DEFAULT_MIN_IN_ZONE);
     }
 
-    /** What a query asks for; {@link InvalidFieldException} when it breaks a rule. */
+    /** Returns the criteria of a query, or throws {@link InvalidFieldException} if the query is invalid. */
     static Choice read(ServiceQuery query) {
         Selector selector = SelectorText.read("selector", query.selector());
         PreferredZone zone = query.zone();
@@ -38,7 +38,7 @@ public record Choice(Filter filter, Selector selector, String preferredZone, int
         return filter == Filter.ALL && selector.equals(Selector.ALL);
     }
 
-    /** True when filter and selector keep an instance. */
+    /** Returns true if an instance matches both the health filter and the selector. */
     boolean keeps(InstanceView instance) {
         return filter.keeps(instance) && selector.matches(instance.instance().spec());
     }

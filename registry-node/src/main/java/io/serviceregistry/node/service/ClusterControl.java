@@ -5,29 +5,29 @@ import io.serviceregistry.node.replication.MembershipRefusedException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to what operators do to the cluster. Thread-safe, does not block. */
+/** Changes the membership and leadership of the cluster. Thread-safe and non-blocking. */
 public interface ClusterControl {
     /**
-     * Hands leadership over.
+     * Transfers Raft leadership.
      *
-     * @param nodeId the node to lead; empty means any other than the present one
-     * @return completes once it leads, or exceptionally with a {@code NotProposedException}, a {@link MembershipRefusedException}, or
-     *     an {@code IndeterminateOutcomeException}
+     * @param nodeId the new leader; empty for any node but the current leader
+     * @return a future that completes once that node leads, or fails with a {@code NotProposedException}, a
+     *     {@link MembershipRefusedException} or an {@code IndeterminateOutcomeException}
      */
     CompletableFuture<Void> transferLeadership(Optional<String> nodeId);
 
     /**
-     * Adds a member: a node that waits to be added.
+     * Adds a node that is waiting to join the cluster.
      *
-     * @return completes once it votes, or exceptionally with a {@code NotProposedException}, a {@link MembershipRefusedException}, or
-     *     an {@code IndeterminateOutcomeException}
+     * @return a future that completes once the node is a voter, or fails like {@link #transferLeadership}
      */
     CompletableFuture<Void> add(Member member);
 
     /**
-     * Removes a member.
+     * Removes a member from the cluster.
      *
-     * @return completes once it does not vote any more, or exceptionally as above or with a {@link MemberNotFoundException}
+     * @return a future that completes once the node is no longer a voter, or fails like {@link #add} or with a
+     *     {@link MemberNotFoundException}
      */
     CompletableFuture<Void> remove(String nodeId);
 

@@ -15,25 +15,24 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What this node has seen of the cluster since it started: who was lost and came back, who led, what the storm governor held. For people who
- * look when it is over.
+ * Records the cluster events that this node observes, for diagnosis after an incident: node restarts and outages, leader changes, and
+ * self-preservation of services.
  *
- * <p>It looks once a second, requests the status of the other nodes, and notes what has changed. A node that responds and that Raft
- * is in contact with is asked only every {@link #TICKS_IN_CONTACT} seconds. All of it is in memory, the last
- * {@link #MAX_EVENTS}: another node, or this one before it was started again, may have seen something else. Thread-safe, never
- * blocks.
+ * <p>Polls the status of the other nodes once a second, or only every {@link #TICKS_IN_CONTACT} seconds if a node responds and Raft is in
+ * contact with it. The last {@link #MAX_EVENTS} events are kept in memory, so they differ between nodes and are lost on restart.
+ * Thread-safe and non-blocking.
  */
 public final class ClusterDiary {
     static final int MAX_EVENTS = 1_000;
 
-    /** A node that is busy may miss a second. */
+    /** Number of consecutive failed status polls after which a node counts as lost. A busy node may miss one. */
     static final int SILENCES = 3;
 
     static final int TICKS_IN_CONTACT = 10;
 
     private static final Duration ASK_FOR = Duration.ofSeconds(1);
 
-    /** Another node as it was when it answered last. */
+    /** The polling state of another node. */
     private static final class Peer {
         private boolean asked;
         private boolean lost;
@@ -59,10 +58,10 @@ public final class ClusterDiary {
     private boolean begun;
 
     /**
-     * Empty.
+     * Creates an empty event log.
      *
-     * @param others the ids of the other members
-     * @param inContact whether Raft has just heard from a member
+     * @param others supplies the ids of the other members
+     * @param inContact tests whether Raft has recently received a message from a member
      */
     public ClusterDiary(
             Supplier<NodeStatus> self,
@@ -77,7 +76,7 @@ public final class ClusterDiary {
         this.clock = clock;
     }
 
-    /** Once a second: looks around. */
+    /** Polls the cluster and records any changes. Must be called once a second. */
     public void tick() {
         NodeStatus now = self.get();
         List<String> members = List.copyOf(others.get());
@@ -93,14 +92,14 @@ public final class ClusterDiary {
         members.forEach(this::ask);
     }
 
-    /** What was seen, the newest first. */
+    /** Returns the recorded events, newest first. */
     public synchronized List<ClusterEvent> events() {
         return events.stream()
                 .sorted(Comparator.comparingLong(ClusterEvent::wallMillis).reversed())
                 .toList();
     }
 
-    /** The clock that the events are dated by. */
+    /** Returns the current time of the wall clock that timestamps the events. */
     public long wallMillis() {
         return clock.wallMillis();
     }
@@ -112,14 +111,17 @@ public final class ClusterDiary {
             }
             leaderId = "";
         } else if (now.ready() && !(now.leaderId().equals(leaderId) && now.term() == leaderTerm)) {
-            // Not before it is ready: until then its registry time may be of long ago.
+            // Recorded only once this node is ready, because its registry time may be stale until then.
             note(Kind.LEADER_ELECTED, now.leaderId(), now.term(), "", now);
             leaderId = now.leaderId();
             leaderTerm = now.term();
         }
     }
 
-    /** A node that is not ready may be reading holds of long ago from its log, and of very many it names some only. */
+    /**
+     * Records services that enter or leave self-preservation. Skipped if this node is not ready, because it may be replaying old log
+     * entries, or if the list of services may be truncated.
+     */
     private void lookAtHolds(NodeStatus now) {
         if (!now.ready() || now.heldServices().size() >= NodeStatus.MAX_HELD) {
             return;
@@ -180,7 +182,7 @@ public final class ClusterDiary {
             peer.silentSinceMillis = askedAtMillis;
             peer.silentSinceRegistryMillis = registryTimeMillis;
         }
-        if (peer.silences == SILENCES && peer.known) { // one that has not been there yet is not lost
+        if (peer.silences == SILENCES && peer.known) { // a node that never responded is not reported as lost
             peer.lost = true;
             keep(new ClusterEvent(
                     Kind.NODE_LOST, nodeId, 0, "", peer.silentSinceMillis, peer.silentSinceRegistryMillis));

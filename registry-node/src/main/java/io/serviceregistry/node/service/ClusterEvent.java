@@ -1,15 +1,15 @@
 package io.serviceregistry.node.service;
 
 /**
- * Something that a node has seen happen to the cluster.
+ * A cluster event that a node has observed.
  *
- * @param nodeId whom it happened to; of a lost leader, the one that led; empty for a hold
- * @param term of a leader; else 0
- * @param heldService {@code namespace/service}; empty for all but holds
+ * @param nodeId the affected node, which is the former leader if the leader was lost; empty for self-preservation events
+ * @param term the Raft term for leader events, otherwise 0
+ * @param heldService {@code namespace/service} for self-preservation events, otherwise empty
  */
 public record ClusterEvent(
         Kind kind, String nodeId, long term, String heldService, long wallMillis, long registryTimeMillis) {
-    /** What happened. */
+    /** The type of a cluster event. {@code HOLD_BEGAN} and {@code HOLD_ENDED} refer to self-preservation. */
     public enum Kind {
         NODE_STARTED,
         NODE_LOST,

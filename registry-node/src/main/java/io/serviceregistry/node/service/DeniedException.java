@@ -3,11 +3,11 @@ package io.serviceregistry.node.service;
 import io.serviceregistry.node.auth.TokenText;
 import io.serviceregistry.node.core.access.Identity;
 
-/** A caller may not have what he asks for. The message names him and what he lacks. Nothing was done. */
+/** Thrown if a caller is not authenticated or lacks a permission. The request had no effect. */
 public final class DeniedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** As in the public schema. */
+    /** The cause of a denial, named as in the public API schema. */
     public enum Reason {
         UNAUTHENTICATED,
         PERMISSION_DENIED,
@@ -29,7 +29,7 @@ public final class DeniedException extends RuntimeException {
         return new DeniedException(Reason.UNAUTHENTICATED, why, caller, "a valid token");
     }
 
-    /** The same words whether a token of that name is there or not. */
+    /** Returns the error for an invalid token. The message does not reveal whether a token with that name exists. */
     static DeniedException wrongToken(Identity caller) {
         boolean unreadable = caller.token().endsWith(TokenText.UNREADABLE);
         return unproved(
@@ -66,7 +66,7 @@ public final class DeniedException extends RuntimeException {
         return missing;
     }
 
-    /** Errors travel in trailers, of which gRPC's clients take 8 KiB. */
+    /** Returns the caller's names, abbreviated if long, because errors are sent in gRPC trailers, which clients limit to 8 KiB. */
     private static String shown(Identity caller) {
         String names = caller.toString();
         return names.length() <= Identity.MAX_NAME_BYTES

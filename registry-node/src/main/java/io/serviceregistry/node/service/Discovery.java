@@ -17,24 +17,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * What callers of services ask. Thread-safe, never blocks.
+ * API operations that look up services and instances. Thread-safe and non-blocking.
  *
- * <p>Every method throws {@link InvalidFieldException}, {@link InvalidPageTokenException} or {@link NotServingException} at once,
- * or answers with a future that completes as {@link ReadConsistency} says.
+ * <p>Every method either throws {@link InvalidFieldException}, {@link InvalidPageTokenException} or {@link NotServingException}
+ * immediately, or returns a future that completes as described in {@link ReadConsistency}.
  */
 public final class Discovery {
-    /** The most services on a page. */
+    /** Maximum number of services per page. */
     public static final int MAX_PAGE_SIZE = 1_000;
 
     static final int DEFAULT_PAGE_SIZE = 100;
 
-    /** Which instances to answer with. */
+    /** Selects instances by their health. */
     public enum Filter {
-        /** The healthy ones; of a held service, the lapsed ones too. */
+        /** Healthy instances, plus expired ones if their service is in self-preservation. */
         HEALTHY,
-        /** All but the lapsed; of a held service, the lapsed ones too. */
+        /** Instances whose lease has not expired, plus expired ones if their service is in self-preservation. */
         ALIVE,
-        /** Every one. */
+        /** All instances, regardless of status. */
         ALL;
 
         boolean keeps(InstanceView instance) {
@@ -46,7 +46,7 @@ public final class Discovery {
         }
     }
 
-    /** Why a list of instances is empty. */
+    /** The reason why a lookup returned no instances. */
     public enum EmptyReason {
         NO_SUCH_SERVICE,
         ALL_LAPSED,
@@ -55,20 +55,20 @@ public final class Discovery {
     }
 
     /**
-     * A service and which of its instances were asked for. The door makes the {@link Selection}, as it may have kept it from an
-     * answer before.
+     * The view and criteria of a service lookup. The protocol server computes the {@link Selection}, because it may have cached it for an
+     * earlier response.
      *
-     * @param service with the default namespace filled in
+     * @param service the service, with the default namespace applied
      */
     public record ServiceAnswer(ReadView from, ServiceKey service, Choice choice, Paging paging) {}
 
     /**
-     * Which instances of a namespace were asked for.
+     * The view and criteria of a query for the instances of a namespace.
      *
-     * @param service the only service, if it is to be but one
+     * @param service restricts the query to one service, if present
      */
     public record InstancesAnswer(ReadView from, String namespace, Optional<ServiceKey> service, Choice choice) {
-        /** Looks for them: by the names of their services, then by their ids. */
+        /** Returns the matching instances, sorted by service name and instance id. */
         public Stream<InstanceView> instances() {
             CatalogView view = from.view();
             Stream<InstanceView> all = service.map(only -> view.instancesOf(only).stream())
@@ -78,10 +78,10 @@ public final class Discovery {
         }
     }
 
-    /** One instance. */
+    /** An instance, and the view in which it was found. */
     public record InstanceAnswer(ReadView from, InstanceView instance) {}
 
-    /** One service and how its instances are; statuses without instances are not in {@code counts}. */
+    /** The instance counts of a service. {@code counts} omits statuses that no instance has. */
     public record ServiceSummary(
             ServiceKey service,
             Map<EffectiveStatus, Integer> counts,
@@ -90,7 +90,7 @@ public final class Discovery {
             boolean held,
             long modifiedRevision) {}
 
-    /** A page of services; {@code nextPageToken} is empty when it is the last. */
+    /** A page of services. {@code nextPageToken} is empty on the last page. */
     public record ServicesAnswer(ReadView from, List<ServiceSummary> services, String nextPageToken) {}
 
     private final String clusterId;
@@ -101,7 +101,7 @@ public final class Discovery {
         this.reads = new Reads(consistency, admission);
     }
 
-    /** The instances of a service. */
+    /** Looks up the instances of a service. */
     public CompletableFuture<ServiceAnswer> discover(Caller caller, ServiceQuery query) {
         ServiceKey key = InstanceRules.service("", query.service());
         Choice choice = Choice.read(query);
@@ -112,7 +112,7 @@ public final class Discovery {
         });
     }
 
-    /** Instances of a namespace, or of one of its services. */
+    /** Looks up the instances of a namespace, or of one of its services. */
     public CompletableFuture<InstancesAnswer> instances(Caller caller, InstancesQuery query) {
         String namespace = InstanceRules.namespace("namespace", query.namespace());
         Optional<ServiceKey> service =
@@ -122,7 +122,7 @@ public final class Discovery {
                 .thenApply(from -> new InstancesAnswer(from, namespace, service, choice));
     }
 
-    /** One instance, in whatever status; {@link InstanceNotFoundException} when it is not registered. */
+    /** Returns an instance regardless of its status. Fails with {@link InstanceNotFoundException} if it is not registered. */
     public CompletableFuture<InstanceAnswer> instance(Caller caller, InstanceKey instance, ReadOptions read) {
         InstanceKey key = InstanceRules.key("key", instance);
         return view(caller, Scope.of(key.service()), read).thenApply(from -> {
@@ -133,7 +133,7 @@ public final class Discovery {
     }
 
     /**
-     * An instance for one who may register it, in whichever letter case its service has. It counts as a renewal.
+     * Finds an instance for a caller that may register it, ignoring the case of the service name. Rate-limited as a renewal.
      *
      * @param aliases the {@link Aliases} that the caller is about to register for the instance, and must be allowed to use
      */
@@ -157,10 +157,10 @@ public final class Discovery {
     }
 
     /**
-     * A page of the services of a namespace, in the order of their names.
+     * Returns a page of the services of a namespace, sorted by name.
      *
-     * @param pageSize 0 means the default
-     * @param pageToken from the answer before; empty for the first page
+     * @param pageSize 0 for the default
+     * @param pageToken the token from the previous response; empty for the first page
      */
     public CompletableFuture<ServicesAnswer> services(
             Caller caller, String namespace, long pageSize, String pageToken, ReadOptions read) {
@@ -172,7 +172,7 @@ public final class Discovery {
                 .thenApply(from -> page(from, checkedNamespace, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens));
     }
 
-    /** The lease that holds an instance, for one who wants to renew it: he needs no right to discover it. */
+    /** Finds the lease id of an instance in order to renew it. Needs the register permission, not the discover permission. */
     CompletableFuture<Optional<Long>> findLease(Caller caller, InstanceKey key, ReadOptions read) {
         Pass pass = reads.admission().admit(caller, Action.RENEW, Need.of(Verb.REGISTER, key.service()));
         return reads.view(pass, read)

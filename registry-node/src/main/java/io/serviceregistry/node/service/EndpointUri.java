@@ -9,14 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The address of an endpoint: a URI with scheme and host, and a port where the scheme has no default.
+ * The parsed address of an endpoint: a URI with a scheme, a host, and a port unless the scheme has a default.
  *
- * <p>{@link URI} alone would not do: it knows no host in {@code http://my_service:80}, and such names are common. Clients read
- * addresses by the same rules, and are tried on the same table of cases, {@code endpoints.csv}.
+ * <p>{@link URI} alone is not enough: it finds no host in {@code http://my_service:80}, and such names are common. The client parses
+ * addresses by the same rules, and is tested with the same cases, {@code endpoints.csv}.
  *
  * @param scheme in lower case
- * @param host in lower case; an IPv6 address without its brackets
- * @param port the one given, or that of the scheme
+ * @param host in lower case; an IPv6 address has no brackets
+ * @param port the explicit port, or the scheme's default
  */
 public record EndpointUri(String scheme, String host, int port) {
     static final int MAX_BYTES = 2_048;
@@ -36,17 +36,17 @@ public record EndpointUri(String scheme, String host, int port) {
         return uri;
     }
 
-    /** True when an instance may have it as the address of an endpoint. */
+    /** Returns true if the text is a valid endpoint address. */
     public static boolean isValid(String text) {
         return read(text).isPresent();
     }
 
-    /** Of an address that the registry has let in. */
+    /** Parses an endpoint address that has already been validated. */
     public static EndpointUri of(String uri) {
         return read(uri).orElseThrow(() -> new IllegalArgumentException("uri: " + uri + " (expected: " + RULE + ')'));
     }
 
-    /** Reads an address; empty when it is none. */
+    /** Parses an endpoint address, or returns empty if it is invalid. */
     static Optional<EndpointUri> read(String text) {
         if (text.isEmpty() || text.length() > MAX_BYTES || !FieldRules.consistsOf(text, FieldRules::isVisible)) {
             return Optional.empty();
@@ -72,7 +72,7 @@ public record EndpointUri(String scheme, String host, int port) {
         }
     }
 
-    /** Where to connect to: an IPv6 address has its brackets. */
+    /** Returns {@code host:port}, with brackets around an IPv6 address. */
     public String hostAndPort() {
         return (host.contains(":") ? '[' + host + ']' : host) + ':' + port;
     }

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.service;
 
-/** The cluster has not come to the feature level that a request needs. Nothing was proposed. */
+/** Thrown if a request needs a higher feature level than the cluster has reached. Nothing was proposed to the Raft log. */
 public final class FeatureLevelTooLowException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -18,12 +18,12 @@ public final class FeatureLevelTooLowException extends RuntimeException {
         this.present = present;
     }
 
-    /** The level that the request needs. */
+    /** Returns the feature level that the request needs. */
     public int required() {
         return required;
     }
 
-    /** The level of the cluster, as this node knows it. */
+    /** Returns the cluster's feature level as known to this node. */
     public int present() {
         return present;
     }

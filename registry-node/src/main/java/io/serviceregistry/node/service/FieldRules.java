@@ -3,26 +3,26 @@ package io.serviceregistry.node.service;
 import java.nio.charset.StandardCharsets;
 import java.util.function.IntPredicate;
 
-/** The kinds of rules that fields have. Each method answers with the value, or throws {@link InvalidFieldException}. */
+/** Validates request fields of basic types. Each check returns the value or throws {@link InvalidFieldException}. */
 final class FieldRules {
     private FieldRules() {}
 
-    /** A name: 1..max bytes of letters, digits, dot, underscore and dash. */
+    /** Validates a name: 1..max bytes of ASCII letters, digits, dots, underscores and hyphens. */
     static String name(String field, String value, int max) {
         return checked(field, value, 1, max, FieldRules::isNameCharacter, "[A-Za-z0-9._-]");
     }
 
-    /** A name that may be left out. */
+    /** Validates a name that may be empty. */
     static String optionalName(String field, String value, int max) {
         return checked(field, value, 0, max, FieldRules::isNameCharacter, "[A-Za-z0-9._-]");
     }
 
-    /** 1..max bytes that can be seen: no spaces, no control characters, nothing beyond ASCII. */
+    /** Validates 1..max bytes of visible ASCII, without spaces or control characters. */
     static String visible(String field, String value, int max) {
         return checked(field, value, 1, max, FieldRules::isVisible, "visible ASCII");
     }
 
-    /** Any text of at most max bytes. */
+    /** Validates arbitrary text of at most {@code max} bytes in UTF-8. */
     static String text(String field, String value, int max) {
         if (value.length() > max || bytes(value) > max) {
             throw new InvalidFieldException(field, value, "0.." + max + " bytes");
@@ -31,8 +31,8 @@ final class FieldRules {
     }
 
     /**
-     * Text that UTF-8 can say. Half of a surrogate pair, which JSON lets through, would be kept as it is by the node that takes the
-     * request, and as a question mark by those that read it from the log.
+     * Validates that text can be encoded in UTF-8. JSON allows unpaired surrogates, which the receiving node would store unchanged, while
+     * the other nodes would read a question mark from the log.
      */
     static String wellFormed(String field, String value) {
         if (!consistsOf(value, character -> character < Character.MIN_SURROGATE)
@@ -42,7 +42,7 @@ final class FieldRules {
         return value;
     }
 
-    /** A whole number; negative ones are the large ones of an unsigned field. */
+    /** Validates the range of an integer. A negative value is reported as the large unsigned value that the caller sent. */
     static long number(String field, long value, long least, long greatest) {
         if (value < least || value > greatest) {
             String rule = greatest == Long.MAX_VALUE ? least + " or more, below 2^63" : least + ".." + greatest;
@@ -51,19 +51,19 @@ final class FieldRules {
         return value;
     }
 
-    /** How many there are. */
+    /** Validates that a repeated field has at most {@code max} elements. */
     static void count(String field, int count, int max) {
         if (count > max) {
             throw InvalidFieldException.noting(field, count + " of them", "at most " + max);
         }
     }
 
-    /** The length in bytes of UTF-8. */
+    /** Returns the length of a string in UTF-8 bytes. */
     static int bytes(String value) {
         return value.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    /** A loop: a stream for each field costs more than the look at it. */
+    /** Returns true if all characters are allowed. Uses a loop, because creating a stream would cost more than the check. */
     static boolean consistsOf(String value, IntPredicate allowed) {
         for (int i = 0; i < value.length(); i++) {
             if (!allowed.test(value.charAt(i))) {

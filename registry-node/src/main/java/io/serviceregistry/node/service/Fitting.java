@@ -6,11 +6,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What fits the {@link InstanceRules}, for doors whose protocols allow more: they keep the rest in the instance's origin. */
+/**
+ * Reduces instance fields to values that pass {@link InstanceRules}, for protocols that allow more. Their servers keep the remaining data
+ * in the instance's origin document.
+ */
 public final class Fitting {
     private Fitting() {}
 
-    /** As many entries as an instance can have, in the order of their keys. */
+    /** Returns the valid metadata entries that fit within the limits of an instance, taken in key order. */
     public static SortedMap<String, String> metadata(SortedMap<String, String> all) {
         SortedMap<String, String> fitting = new TreeMap<>();
         int free = InstanceRules.MAX_METADATA_BYTES;
@@ -26,7 +29,7 @@ public final class Fitting {
         return fitting;
     }
 
-    /** As many as an instance can have, ascending. */
+    /** Returns the valid, distinct tags up to the limit of an instance, sorted. */
     public static List<String> tags(Stream<String> all) {
         return all.distinct()
                 .filter(tag -> holds(() -> FieldRules.visible("tag", tag, InstanceRules.MAX_TAG_BYTES)))
@@ -35,12 +38,12 @@ public final class Fitting {
                 .toList();
     }
 
-    /** The zone, or none. */
+    /** Returns the zone name if it is valid, otherwise an empty string. */
     public static String zone(String zone) {
         return holds(() -> FieldRules.optionalName("zone", zone, InstanceRules.MAX_SHORT_NAME_BYTES)) ? zone : "";
     }
 
-    /** The nearest weight. */
+    /** Clamps a weight to the valid range. */
     public static long weight(long weight) {
         return Math.max(1, Math.min(weight, InstanceRules.MAX_WEIGHT));
     }

@@ -2,7 +2,7 @@ package io.serviceregistry.node.service;
 
 import java.util.OptionalLong;
 
-/** Port to how old this node's view may be. Thread-safe, does not block. */
+/** Reports how stale this node's catalog view may be. Thread-safe and non-blocking. */
 public interface Freshness {
     /**
      * The age of a state that no majority has confirmed since the node started: 100 years. It is a number so that released clients,
@@ -11,8 +11,8 @@ public interface Freshness {
     long UNKNOWN_AGE_MILLIS = 3_155_760_000_000L;
 
     /**
-     * The time since the start of the last read barrier that succeeded here, in milliseconds: whatever was acknowledged
-     * anywhere before that start, the current view reflects. {@link #UNKNOWN_AGE_MILLIS} before the first.
+     * Returns the milliseconds since the start of the last successful read barrier on this node, or {@link #UNKNOWN_AGE_MILLIS} if there
+     * was none. The current view reflects every write that was acknowledged before that barrier started.
      */
     OptionalLong ageMillis();
 }

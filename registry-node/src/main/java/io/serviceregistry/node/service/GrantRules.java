@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The rules of the fields of a grant. Each method answers with the value as it is kept, or throws {@link InvalidFieldException}. */
+/** Validates the fields of a permission grant. Each method returns the normalized value or throws {@link InvalidFieldException}. */
 final class GrantRules {
     static final int MAX_RULES = 64;
     static final int MAX_NOTE_BYTES = 255;
     static final long MAX_MILLIS = Duration.ofDays(3_653).toMillis();
 
-    /** A star follows a separator, so that a grant for {@code ci/*} is none for {@code cinema}. */
+    /** Matches the subject of a grant. A wildcard must follow a separator, so that a grant for {@code ci/*} cannot match {@code cinema}. */
     private static final Pattern WHO = Pattern.compile(
             "anonymous|token:[A-Za-z0-9._-]{1,64}|(spiffe://[A-Za-z0-9._/-]*|jwt:[^\\p{C}*]*)((?<=[/:])\\*|(?<![/:]))");
 
@@ -74,7 +74,7 @@ final class GrantRules {
         return pattern;
     }
 
-    /** Its error never shows the value, which may be the token itself. */
+    /** Validates a token hash. The error omits the value, which may be the token itself. */
     private static String hash(String who, String text) {
         if (text.isEmpty()) {
             return text;

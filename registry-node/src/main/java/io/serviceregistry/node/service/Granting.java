@@ -17,18 +17,21 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Shows and changes who may do what. Throws and completes as {@link Registrations} and {@link Discovery} do. Thread-safe, never blocks. */
+/**
+ * API operations that list and change permissions. They fail like those of {@link Registrations} and {@link Discovery}. Thread-safe and
+ * non-blocking.
+ */
 public final class Granting {
-    /** A hundred of the largest grants fit into the 4 MB that gRPC's clients take. */
+    /** Maximum number of grants per page. This many grants of the maximum size fit into the 4 MB message limit of gRPC clients. */
     static final int MAX_PAGE_SIZE = 100;
 
-    /** A caller as this node knows him. */
+    /** The names under which this node identifies a caller. */
     public record Self(ReadView from, List<String> names) {}
 
-    /** A page of grants; {@code nextPageToken} is empty when it is the last. */
+    /** A page of grants. {@code nextPageToken} is empty on the last page. */
     public record Page(ReadView from, List<Grant> grants, String nextPageToken) {}
 
-    /** Who lacks a right at this node. */
+    /** A report of this node's callers that lack a permission. */
     public record Lacks(ReadView from, MissingRights.Report report) {}
 
     private final String clusterId;
@@ -48,24 +51,24 @@ public final class Granting {
         this.submissions = submissions;
     }
 
-    /** Who the caller is. */
+    /** Returns the caller's own identity and permissions. */
     public CompletableFuture<Self> self(Caller caller) {
         Pass pass = reads.admission().admit(caller, Action.LOOK);
         return reads.view(pass, ReadOptions.LOCAL)
                 .thenApply(from -> new Self(from, pass.identity().allNames()));
     }
 
-    /** Sets or replaces a grant. */
+    /** Creates or replaces a permission grant. */
     public CompletableFuture<Position> set(Caller caller, @Nullable RequestId request, SetGrant grant) {
         return submit(caller, request, GrantRules.grant(grant));
     }
 
-    /** Takes a grant away. */
+    /** Revokes the permission grant of a subject. */
     public CompletableFuture<Position> revoke(Caller caller, @Nullable RequestId request, String who) {
         return submit(caller, request, new RevokeGrant(GrantRules.who(who)));
     }
 
-    /** Closes the registry, or opens it. */
+    /** Turns enforcement of access control on ({@code closed}) or off for the cluster. */
     public CompletableFuture<Position> setClosed(Caller caller, @Nullable RequestId request, boolean closed) {
         if (!closed && auth.closed()) {
             throw new InvalidFieldException(
@@ -74,7 +77,7 @@ public final class Granting {
         return submit(caller, request, new SetClosed(closed));
     }
 
-    /** A page of the grants, in the order of their names; {@code pageSize} 0 means the most. */
+    /** Returns a page of grants, sorted by subject. A {@code pageSize} of 0 means the maximum. */
     public CompletableFuture<Page> page(Caller caller, long pageSize, String pageToken, ReadOptions read) {
         long size = FieldRules.number("page_size", pageSize, 0, MAX_PAGE_SIZE) == 0 ? MAX_PAGE_SIZE : pageSize;
         PageTokens tokens = PageTokens.ofGrants(clusterId);
@@ -91,14 +94,14 @@ public final class Granting {
         });
     }
 
-    /** The callers of this node that lack a right, by all grants that were acknowledged. */
+    /** Returns the recent callers of this node that lack a permission, taking all acknowledged grants into account. */
     public CompletableFuture<Lacks> lacks(Caller caller) {
         return reads.view(caller, Need.TO_GRANT, ReadOptions.LINEARIZABLE)
                 .thenApply(from -> new Lacks(
                         from, auth.missingRights().report(from.view().image().access())));
     }
 
-    /** In the lane that no flood of registrations holds up: a revocation may be what ends the flood. */
+    /** Submits a command to the write queue that registrations cannot delay, because a revocation may be needed to stop a flood of them. */
     private CompletableFuture<Position> submit(Caller caller, @Nullable RequestId request, Command command) {
         RequestId checked = request == null ? null : InstanceRules.request("request_id", request);
         return submissions

@@ -10,10 +10,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything an owner says of an instance, before any rule was looked at; {@link InstanceRules} makes a spec of it.
+ * An instance as submitted for registration, before validation. {@link InstanceRules} converts it to an instance spec.
  *
- * @param weight 0 means the default
- * @param status null means UP
+ * @param weight 0 for the default
+ * @param status null for UP
  */
 public record InstanceDraft(
         InstanceKey key,
@@ -26,7 +26,7 @@ public record InstanceDraft(
         List<Check> checks,
         LeaseTerms lease,
         Origin origin) {
-    /** One without an origin. */
+    /** Creates an instance without protocol-specific origin data. */
     public InstanceDraft(
             InstanceKey key,
             List<Endpoint> endpoints,

@@ -4,24 +4,26 @@ import io.serviceregistry.node.core.model.InstanceKey;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A read asked for an instance that is not registered. An answer like any other, it says which state it is of. */
+/** Thrown if a requested instance is not registered. Like a successful read, it can identify the state that was read. */
 public final class InstanceNotFoundException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final transient @Nullable ReadView from;
 
-    /** Where no single state says so. */
+    /** Creates an exception that refers to no particular catalog view. */
     public InstanceNotFoundException(InstanceKey key) {
         this(key, null);
     }
 
-    /** @param from the view in which it is not */
+    /**
+     * @param from the catalog view that does not contain the instance
+     */
     public InstanceNotFoundException(InstanceKey key, @Nullable ReadView from) {
         super("no instance " + key, null, false, false);
         this.from = from;
     }
 
-    /** The view in which it is not, where it was one. */
+    /** Returns the catalog view that did not contain the instance, if known. */
     public Optional<ReadView> from() {
         return Optional.ofNullable(from);
     }

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The rules of everything that callers say of instances. What comes out of here is valid, with the defaults filled in;
- * what does not throws {@link InvalidFieldException} with the path of the field in the public schema.
+ * Validates the instance data in requests. Each method returns a valid value with defaults applied, or throws {@link InvalidFieldException}
+ * with the field's path in the public schema.
  */
 final class InstanceRules {
     static final int MAX_NAME_BYTES = 255;
@@ -45,7 +45,7 @@ final class InstanceRules {
         return namespace.isEmpty() ? DEFAULT_NAMESPACE : FieldRules.name(field, namespace, MAX_NAME_BYTES);
     }
 
-    /** A service named by two fields; {@code prefix} is empty or ends with a dot. */
+    /** Validates a namespace and service name. {@code prefix} starts their field paths, and is empty or ends with a dot. */
     static ServiceKey service(String prefix, ServiceKey service) {
         return new ServiceKey(
                 namespace(prefix + "namespace", service.namespace()),
@@ -58,7 +58,7 @@ final class InstanceRules {
                 FieldRules.visible(path + ".instance_id", key.instanceId(), MAX_NAME_BYTES));
     }
 
-    /** What an override is on, by the field that names it. */
+    /** Validates the instance, service or zone that a status override applies to. */
     static OverrideScope scope(OverrideScope scope) {
         return scope.map(
                 key -> OverrideScope.of(key("key", key)),
@@ -123,7 +123,7 @@ final class InstanceRules {
                 report.probe() == null ? null : ProbeRules.probe("probe", report.probe()));
     }
 
-    /** A lease that may be left out. */
+    /** Validates an optional lease id, where 0 means absent. */
     static long leaseId(String field, long leaseId) {
         return FieldRules.number(field, leaseId, 0, Long.MAX_VALUE);
     }

@@ -9,10 +9,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of an instance, before any rule was looked at. Null leaves things as they are.
+ * A requested update of an instance, before validation. A null field is left unchanged.
  *
- * @param leaseId the lease that must hold the instance; 0 means any
- * @param expectedRevision the revision it must have; 0 means any
+ * @param leaseId the lease that the instance must have; 0 for any
+ * @param expectedRevision the revision that the instance must have; 0 for any
  */
 public record InstanceUpdate(
         InstanceKey key,
@@ -23,7 +23,7 @@ public record InstanceUpdate(
         @Nullable List<Check> checks,
         @Nullable Long weight,
         @Nullable Origin origin) {
-    /** One that leaves the origin. */
+    /** Creates an update that leaves the protocol-specific origin data unchanged. */
     public InstanceUpdate(
             InstanceKey key,
             long leaseId,

@@ -4,12 +4,12 @@ import io.serviceregistry.node.service.Discovery.Filter;
 import java.util.Optional;
 
 /**
- * Which instances of a namespace a caller wants, whatever their service.
+ * A query for the instances of a namespace, across services.
  *
- * @param namespace empty for the default one
- * @param service the only service, if there is to be but one
- * @param selector as {@code SelectorText} reads it; empty for all
- * @param read how fresh the answer must be
+ * @param namespace empty for the default namespace
+ * @param service restricts the query to one service, if present
+ * @param selector in the syntax of {@code SelectorText}; empty matches all
+ * @param read the required read consistency
  */
 public record InstancesQuery(
         String namespace, Optional<String> service, Filter filter, String selector, ReadOptions read) {}

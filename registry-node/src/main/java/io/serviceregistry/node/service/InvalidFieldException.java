@@ -2,11 +2,11 @@ package io.serviceregistry.node.service;
 
 import io.serviceregistry.node.config.Quoted;
 
-/** A field of a request breaks its rule. Nothing of the request was proposed; sending it again will not help. */
+/** Thrown if a request field is invalid. Nothing was proposed to the Raft log, and a retry will not help. */
 public final class InvalidFieldException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** What people need to recognize a value; the rest of a megabyte helps nobody. */
+    /** Maximum number of characters of an invalid value that the error repeats, which is enough to recognize it. */
     static final int MAX_SHOWN = 100;
 
     private final String field;
@@ -15,11 +15,11 @@ public final class InvalidFieldException extends RuntimeException {
     private final String rule;
 
     /**
-     * Names what is wrong.
+     * Creates an exception for an invalid value.
      *
      * @param field the path of the field, such as {@code instance.endpoints[2].uri}
-     * @param value what was given; shortened here, and quoted in the message
-     * @param rule what is expected
+     * @param value the invalid value, which is truncated and quoted in the message
+     * @param rule a description of the valid values
      */
     public InvalidFieldException(String field, String value, String rule) {
         this(field, shown(value), Quoted.of(value), rule);
@@ -33,27 +33,27 @@ public final class InvalidFieldException extends RuntimeException {
         this.rule = rule;
     }
 
-    /** The same for what is no value that a caller wrote, but says something of it: {@code absent}, {@code 3 of them}. */
+    /** Returns an exception that describes the value, such as {@code absent} or {@code 3 of them}, instead of quoting it. */
     public static InvalidFieldException noting(String field, String what, String rule) {
         return new InvalidFieldException(field, shown(what), Quoted.message(shown(what)), rule);
     }
 
-    /** The same of a field that has another name where the caller is. */
+    /** Returns a copy with another field name, for protocols that name the field differently. */
     public InvalidFieldException under(String name) {
         return new InvalidFieldException(name, value, said, rule);
     }
 
-    /** The path of the field. */
+    /** Returns the path of the invalid field. */
     public String field() {
         return field;
     }
 
-    /** The value, shortened. */
+    /** Returns the invalid value, truncated if it is long. */
     public String value() {
         return value;
     }
 
-    /** The rule. */
+    /** Returns a description of the valid values. */
     public String rule() {
         return rule;
     }

@@ -1,10 +1,12 @@
 package io.serviceregistry.node.service;
 
-/** A page token that this registry did not make, or not for what is asked for now. */
+/** Thrown if a page token was not issued by this registry, or was issued for a different query. */
 public final class InvalidPageTokenException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** {@code sameAgain} is what must be as it was on the page before. */
+    /**
+     * @param sameAgain names the query parameters that must not change between pages
+     */
     public InvalidPageTokenException(String sameAgain) {
         super("not a page token of this registry for this " + sameAgain, null, false, false);
     }

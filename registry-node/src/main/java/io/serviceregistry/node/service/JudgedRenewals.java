@@ -21,19 +21,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Renews the leases that their caller may renew. Each is judged by itself: losing one service costs him no lease of another.
+ * Authorizes and submits lease renewals. Each lease is authorized separately, so losing the permission for one service does not affect the
+ * caller's other leases.
  *
- * <p>Renewals of all callers go into the log as one command, so this node's view judges them, and the command says by which rights. When
- * that view refuses something, or apply has newer rights, a linearizable view judges again. So a revocation holds at once, and the usual
- * renewal waits for no reader.
+ * <p>Renewals of all callers enter the log as one command, so they are authorized against this node's view, and the command carries the
+ * revision of the permissions used. If that view denies a lease, or permissions have changed when the command is applied, the renewals are
+ * authorized again against a linearizable view. A revocation thus takes effect immediately, and a normal renewal needs no read barrier.
  */
 record JudgedRenewals(Renewals renewals, AdmissionControl admission) {
-    /** After this a holder is better off at another node. */
+    /** Maximum wait for a linearizable view. After this time, the lease holder should try another node. */
     private static final Duration JUDGE_WITHIN = Duration.ofSeconds(1);
 
     private static final Need OF_ALL = Need.of(Verb.REGISTER, Scope.EVERYTHING);
 
-    /** Of ascending leases; completes with a {@link DeniedException} when he may renew none. */
+    /** Renews leases, given in ascending order. Fails with {@link DeniedException} if the caller may renew none of them. */
     CompletableFuture<Renewed> renew(Pass pass, long[] leaseIds) {
         CatalogView view = admission.view();
         if (!allowsAll(view, pass, leaseIds)) {
@@ -61,7 +62,7 @@ record JudgedRenewals(Renewals renewals, AdmissionControl admission) {
         return admission.confirmedView(pass, JUDGE_WITHIN).thenCompose(view -> {
             List<Long> denied = denied(ReadView.of(view, pass), pass, leaseIds);
             if (denied.size() == leaseIds.length) {
-                // Not by its name: lease ids can be guessed.
+                // The error omits the service name, because lease ids can be guessed.
                 throw DeniedException.lacking(
                         pass.identity(), Verb.REGISTER + " on the service of lease " + leaseIds[0]);
             }
@@ -72,7 +73,7 @@ record JudgedRenewals(Renewals renewals, AdmissionControl admission) {
         });
     }
 
-    /** Leases that are gone are not among them: the log says what became of those. */
+    /** Returns the leases that the caller may not renew. Unknown leases are not included: the state machine reports their outcome. */
     private static List<Long> denied(ReadView from, Pass pass, long[] leaseIds) {
         if ((pass.isNoted(from.view()) ? from.rights().own() : from.rights()).allow(OF_ALL)) {
             return List.of();

@@ -5,12 +5,11 @@ import io.serviceregistry.node.service.Registrations.Renewed;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Renews for callers that know no lease id: whoever says which instance it is renews the lease that holds it. Thread-safe, never
- * blocks.
+ * Renews the lease of an instance identified by its key, for protocols that have no lease ids. Thread-safe and non-blocking.
  *
- * <p>The lease is looked up twice at most. What this node has is asked first, and is right nearly always; the log says so, as a lease
- * id belongs to one registration for ever. When it was wrong, or names no lease, a linearizable view decides: an instance that was
- * registered a moment ago at another node is never taken for unknown.
+ * <p>The lease is first looked up in the local view, which is nearly always current. Applying the renewal detects a stale lease id, because
+ * ids are never reused. If the id was stale or missing, a linearizable view decides, so an instance that was just registered through
+ * another node is never reported as unknown.
  */
 public final class KeyedRenewals {
     private enum Attempt {
@@ -28,10 +27,10 @@ public final class KeyedRenewals {
     }
 
     /**
-     * Renews the lease that holds an instance; a lapsed one is alive again.
+     * Renews the lease of an instance, which revives the instance if it has expired.
      *
-     * @param caller whose budget is for finding the lease
-     * @return completes exceptionally with {@link InstanceNotFoundException} when none holds it, else as reads and writes do
+     * @param caller the caller, whose timeout applies to looking up the lease
+     * @return a future that fails with {@link InstanceNotFoundException} if the instance is not registered, or like any read or write
      */
     public CompletableFuture<Void> renew(Caller caller, InstanceKey instance) {
         InstanceKey key = InstanceRules.key("key", instance);
@@ -42,7 +41,7 @@ public final class KeyedRenewals {
                 .thenAccept(last -> requireFound(key, last));
     }
 
-    /** Replaced is as good as renewed here: a newer registration came since this call began, and its TTL is all before it. */
+    /** Throws if the instance is gone. A replaced lease counts as renewed, because the new registration has its full TTL left. */
     private static void requireFound(InstanceKey key, Attempt attempt) {
         if (attempt == Attempt.GONE) {
             throw new InstanceNotFoundException(key);

@@ -4,12 +4,12 @@ import io.serviceregistry.node.core.model.InstanceSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long an instance stays when nobody renews its lease, as its owner says it.
+ * The lease TTL and removal delay of a registration, before validation.
  *
- * @param ttlMillis null means the default, unless {@code noTtl}
- * @param noTtl no renewals are expected
- * @param removeAfterMillis null means the default, unless {@code neverRemove}
- * @param neverRemove a lapsed instance stays
+ * @param ttlMillis null for the default; ignored if {@code noTtl} is set
+ * @param noTtl true if the lease never expires and needs no renewals
+ * @param removeAfterMillis the delay from expiry to removal, or null for the default; ignored if {@code neverRemove} is set
+ * @param neverRemove true if an expired instance is never removed
  */
 public record LeaseTerms(
         @Nullable Long ttlMillis, boolean noTtl, @Nullable Long removeAfterMillis, boolean neverRemove) {
@@ -21,7 +21,7 @@ public record LeaseTerms(
     static final long DEFAULT_REMOVE_AFTER_MILLIS = 60_000;
     static final long MAX_REMOVE_AFTER_MILLIS = 604_800_000;
 
-    /** The TTL as the model has it. */
+    /** Returns the validated TTL, or {@code NO_TTL} if the lease never expires. */
     long checkedTtlMillis(String path) {
         if (noTtl) {
             return InstanceSpec.NO_TTL;
@@ -31,7 +31,7 @@ public record LeaseTerms(
                 : FieldRules.number(path + ".ttl_millis", ttlMillis, MIN_TTL_MILLIS, MAX_TTL_MILLIS);
     }
 
-    /** The time from lapse to removal as the model has it. */
+    /** Returns the validated delay from lease expiry to removal of the instance, or {@code NEVER_REMOVE}. */
     long checkedRemoveAfterMillis(String path) {
         if (neverRemove) {
             return InstanceSpec.NEVER_REMOVE;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.service;
 
-/** The cluster has no such member. Nothing has changed. */
+/** Thrown if the requested node is not a member of the cluster. The membership is unchanged. */
 public final class MemberNotFoundException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

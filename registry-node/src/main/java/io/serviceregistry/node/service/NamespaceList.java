@@ -12,23 +12,23 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** The namespaces that have an instance, page by page. Thread-safe, never blocks. */
+/** Lists the namespaces that have instances, with pagination. Thread-safe and non-blocking. */
 public final class NamespaceList {
-    /** The most namespaces on a page. */
+    /** Maximum number of namespaces per page. */
     public static final int MAX_PAGE_SIZE = 1_000;
 
     static final int DEFAULT_PAGE_SIZE = 100;
 
     /**
-     * A namespace and how its instances are.
+     * The service and instance counts of a namespace.
      *
-     * @param impairedServices services with an instance that is not healthy
-     * @param heldServices services that the storm governor holds
+     * @param impairedServices the number of services with an unhealthy instance
+     * @param heldServices the number of services in self-preservation
      */
     public record Summary(
             String namespace, int services, int impairedServices, int heldServices, int total, int healthy) {}
 
-    /** A page, in the order of the names; {@code nextPageToken} is empty when it is the last. */
+    /** A page of namespaces, sorted by name. {@code nextPageToken} is empty on the last page. */
     public record Page(ReadView from, List<Summary> namespaces, String nextPageToken) {}
 
     private final String clusterId;
@@ -40,10 +40,10 @@ public final class NamespaceList {
     }
 
     /**
-     * A page. Throws and completes as {@link Discovery} does.
+     * Returns a page of namespaces. Fails like the methods of {@link Discovery}.
      *
-     * @param pageSize 0 means the default
-     * @param pageToken from the answer before; empty for the first page
+     * @param pageSize 0 for the default
+     * @param pageToken the token from the previous response; empty for the first page
      */
     public CompletableFuture<Page> page(Caller caller, long pageSize, String pageToken, ReadOptions read) {
         int size = (int) FieldRules.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
@@ -73,7 +73,7 @@ public final class NamespaceList {
         return new Page(from, page, "");
     }
 
-    /** Behind every service of a namespace: names are made of what comes before it. */
+    /** Returns a key that sorts after every service of a namespace, because DEL sorts after all characters allowed in names. */
     private static ServiceKey endOf(String namespace) {
         return new ServiceKey(namespace, "\u007F");
     }

@@ -11,17 +11,17 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What one caller may see of a namespace in one state, and what has changed there lately. Any thread; what it lists takes time. */
+/** The services, instances and recent changes of a namespace that one caller may see at one revision. Thread-safe. Listing may be slow. */
 public final class NamespaceView {
     private static final int CHANGES_AT_A_TIME = 1_000;
 
-    /** Callers with equal ones see the same of every state, and may share an answer. */
+    /** A cache key for a caller's visibility. Callers with equal keys see the same services and can share a response. */
     public record Audience(long rightsRevision, List<String> services) {}
 
     /**
-     * Changes, the newest first.
+     * Recent catalog changes, newest first.
      *
-     * @param revision up to which they are known: the history follows the views a moment later
+     * @param revision the revision up to which changes are included; the change history lags slightly behind the views
      */
     public record Recent(List<Change> changes, long revision) {}
 
@@ -44,20 +44,20 @@ public final class NamespaceView {
                 from.view().image().access().revision(), from.rights().shownIn(namespace));
     }
 
-    /** Tells of each service, with the revision of its last change. */
+    /** Passes each visible service and the revision of its last change to a consumer. */
     public void forEachService(ObjLongConsumer<ServiceKey> each) {
         from.services(namespace, "", Integer.MAX_VALUE)
                 .forEach(service -> each.accept(service.key(), service.modifiedRevision()));
     }
 
-    /** The instances of the services whose names are wanted, in whatever status. */
+    /** Returns the instances, regardless of status, of the visible services whose names match the predicate. */
     public Stream<InstanceView> instances(Predicate<String> wanted) {
         return from.services(namespace, "", Integer.MAX_VALUE).stream()
                 .filter(service -> wanted.test(service.key().service()))
                 .flatMap(service -> from.view().views(service).stream());
     }
 
-    /** The changes from a registry time up to this state, as far back as this node keeps them. */
+    /** Returns the changes from a registry time up to this view's revision, as far as this node retains them. */
     public Recent changesSince(long sinceMillis) {
         long revision = from.state().revision();
         ChangeHistory.Page page = history.before(revision, Integer.MAX_VALUE, any -> true, CHANGES_AT_A_TIME);

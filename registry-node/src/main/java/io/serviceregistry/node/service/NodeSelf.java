@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** What a node knows of itself: how fresh its view is, whether it can serve, its status. Thread-safe. */
+/** Reports this node's status, its readiness and the staleness of its view. Thread-safe. */
 public final class NodeSelf implements Freshness, Readiness {
     private final String version;
     private final int supportedLevel;
@@ -33,22 +33,22 @@ public final class NodeSelf implements Freshness, Readiness {
     private final Clock clock;
     private final long startedAtNanos;
 
-    /** Port to what keeps the log. Thread-safe, does not block. */
+    /** The status of the Raft log storage. Thread-safe and non-blocking. */
     public interface Storage {
-        /** False once the log is given up here, whatever the reason. */
+        /** Returns false once this node's Raft server has closed, for any reason. */
         boolean isAlive();
 
-        /** True while the log may lack entries that this node has acknowledged. */
+        /** Returns true while the log may lack entries that this node has acknowledged. */
         boolean isRepairing();
 
-        /** The index of the newest durable snapshot; 0 without one. */
+        /** Returns the log index of the newest durable snapshot, or 0 if there is none. */
         long snapshotIndex();
 
-        /** For how long the disk has been slow; empty while it is not. */
+        /** Returns how long the disk has been slow, or empty if it is not slow. */
         OptionalLong slowMillis();
     }
 
-    /** Of a node that starts now. */
+    /** Creates the status provider. The node's uptime is measured from this call. */
     public NodeSelf(
             String version,
             int supportedLevel,
@@ -79,7 +79,7 @@ public final class NodeSelf implements Freshness, Readiness {
         return confirmed.isPresent() ? confirmed : OptionalLong.of(UNKNOWN_AGE_MILLIS);
     }
 
-    /** To be called about once a second, from the start of the Raft member on. */
+    /** Re-evaluates whether stale reads are served. Must be called about once a second after the Raft server has started. */
     public void tick() {
         if (!hasCaughtUp()) {
             staleReads.tick();
@@ -101,8 +101,8 @@ public final class NodeSelf implements Freshness, Readiness {
     }
 
     /**
-     * A node has caught up when a read barrier has succeeded since it started: then its view holds everything that was
-     * acknowledged before that barrier began.
+     * Returns why the node is not ready, if it is not. A node has caught up once a read barrier has succeeded since its start, because its
+     * view then contains every write acknowledged before that barrier.
      */
     @Override
     public Optional<String> notReadyReason() {
@@ -123,7 +123,7 @@ public final class NodeSelf implements Freshness, Readiness {
                 .map(found -> StateAgreement.Divergence.of(found).toString());
     }
 
-    /** What it says of itself now. */
+    /** Returns the current status of this node. */
     public NodeStatus status() {
         CatalogView view = views.current();
         StateImage image = view.image();

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What a node knows of itself.
+ * The status of a node, as reported by that node.
  *
- * @param leaderId the leader it knows of; empty when it knows of none
- * @param state the state that {@code stateDigest} and the counts are of
- * @param ready true when it has caught up and knows a leader
- * @param notReadyReason why it is not ready, for people; empty when it is
- * @param stateDigest the digest of every replicated field
- * @param heldServices the services that the storm governor holds, {@code namespace/service}, at most {@link #MAX_HELD}
- * @param snapshotIndex the log index of the newest durable snapshot; 0 without one
- * @param diskSlowMillis for how long its disk has been slow; 0 when it is not
- * @param agreement how its state compares with that of the other nodes
+ * @param leaderId the id of the leader; empty if none is known
+ * @param state the version of the state that {@code stateDigest} and the counts refer to
+ * @param ready true if the node has caught up and a leader is known
+ * @param notReadyReason a human-readable reason; empty if the node is ready
+ * @param stateDigest the digest of all replicated state
+ * @param heldServices the services in self-preservation as {@code namespace/service}, at most {@link #MAX_HELD}
+ * @param snapshotIndex the log index of the newest durable snapshot; 0 if there is none
+ * @param diskSlowMillis how long the disk has been slow; 0 if it is not slow
+ * @param agreement the result of the consistency check against the other nodes
  * @param featureLevel the feature level of the state
- * @param supportedFeatureLevel the highest that the node understands
- * @param closed true when it asks callers for rights
- * @param repairing true while it restores a damaged log from the leader
+ * @param supportedFeatureLevel the highest feature level that the node supports
+ * @param closed true if the node enforces access control
+ * @param repairing true while the node restores a damaged log from the leader
  */
 public record NodeStatus(
         String nodeId,
@@ -47,10 +47,10 @@ public record NodeStatus(
         TlsStatus tls,
         boolean closed,
         boolean repairing) {
-    /** A longer list helps nobody: whoever holds so many has one cause to look for. */
+    /** Maximum number of services in self-preservation that a status lists. More would not help, as so many share one cause. */
     public static final int MAX_HELD = 100;
 
-    /** Of a node that takes no part in a cluster yet. */
+    /** Returns the status of a node that has not yet bootstrapped or joined a cluster. */
     public static NodeStatus withoutPart(
             String nodeId, String version, String reason, long uptimeMillis, TlsStatus tls) {
         return new NodeStatus(
@@ -83,7 +83,7 @@ public record NodeStatus(
         heldServices = List.copyOf(heldServices);
     }
 
-    /** Without the held services that are not shown. */
+    /** Returns a copy that lists only those services in self-preservation that match the predicate. */
     NodeStatus showing(Predicate<String> shown) {
         return new NodeStatus(
                 nodeId,

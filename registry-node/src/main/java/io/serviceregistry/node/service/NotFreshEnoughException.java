@@ -1,6 +1,6 @@
 package io.serviceregistry.node.service;
 
-/** This node could not answer as freshly as was asked. Another one may; waiting may help. */
+/** Thrown if this node's view is older than a read allows. A retry may succeed later or on another node. */
 public final class NotFreshEnoughException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

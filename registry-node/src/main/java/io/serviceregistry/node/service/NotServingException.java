@@ -1,20 +1,20 @@
 package io.serviceregistry.node.service;
 
-/** This node does not take the request; another one may. Not applied. */
+/** Thrown if this node cannot serve a request, but another node may. The request was not applied. */
 public final class NotServingException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Why. */
+    /** The reason why a node cannot serve a request. */
     public enum Reason {
-        /** It has not caught up since it started, so that its answers would be wrong. */
+        /** The node has not caught up since it started, so its responses could be stale. */
         NOT_READY,
-        /** The same, but it serves {@code LOCAL} reads without a maximum age. */
+        /** The node has not caught up, and serves only {@code LOCAL} reads without a maximum age. */
         STALE_READS_ONLY,
-        /** It lacks the key by which to judge these credentials. */
+        /** The node lacks the key that is needed to verify the caller's credentials. */
         CANNOT_TELL,
-        /** Its state differs from that of the majority, so that its answers could be wrong. */
+        /** The node's state has diverged from that of the majority, so its responses could be wrong. */
         STATE_DIVERGED,
-        /** It is stopping. */
+        /** The node is shutting down. */
         STOPPING
     }
 
@@ -25,7 +25,6 @@ public final class NotServingException extends RuntimeException {
         this.reason = reason;
     }
 
-    /** Why. */
     public Reason reason() {
         return reason;
     }

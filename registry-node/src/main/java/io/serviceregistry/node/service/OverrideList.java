@@ -18,20 +18,20 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** The overrides that there are, whatever they are on, page by page. Thread-safe, never blocks. */
+/** Lists the status overrides of instances, services and zones, with pagination. Thread-safe and non-blocking. */
 public final class OverrideList {
-    /** The most overrides on a page. */
+    /** Maximum number of status overrides per page. */
     public static final int MAX_PAGE_SIZE = 1_000;
 
     static final int DEFAULT_PAGE_SIZE = 100;
 
-    /** Whoever has set an override does not wait for long to hear whom it is about. */
+    /** Maximum time by which counting the affected instances may delay the response to setting a status override. */
     private static final Duration HEAR_WITHIN = Duration.ofMillis(500);
 
-    /** What parts the names within a page token: no name holds it. */
+    /** Separates the names in a page token. No valid name contains this character. */
     private static final String BREAK = "\n";
 
-    /** A page of overrides, the narrowest scopes first; {@code nextPageToken} is empty when it is the last. */
+    /** A page of status overrides, narrowest scope first. {@code nextPageToken} is empty on the last page. */
     public record Page(ReadView from, List<StatusOverride> overrides, String nextPageToken) {}
 
     private final String clusterId;
@@ -43,11 +43,11 @@ public final class OverrideList {
     }
 
     /**
-     * A page. Throws and completes as {@link Discovery} does.
+     * Returns a page of status overrides. Fails like the methods of {@link Discovery}.
      *
-     * @param namespace only those of this one; empty for all
-     * @param pageSize 0 means the default
-     * @param pageToken from the answer before; empty for the first page
+     * @param namespace the namespace to list; empty for all
+     * @param pageSize 0 for the default
+     * @param pageToken the token from the previous response; empty for the first page
      */
     public CompletableFuture<Page> page(
             Caller caller, String namespace, long pageSize, String pageToken, ReadOptions read) {
@@ -61,8 +61,8 @@ public final class OverrideList {
     }
 
     /**
-     * How many instances are registered where a caller has just set an override, which holds at a revision; empty when this node does not
-     * hear of that in time, or answers no reads any more.
+     * Returns the number of instances in the scope of a status override that was just set at {@code revision}, or empty if this node does
+     * not reach that revision in time or rejects the read.
      */
     public CompletableFuture<OptionalInt> registered(Caller caller, OverrideScope scope, long revision) {
         OverrideScope checked = InstanceRules.scope(scope);
@@ -75,7 +75,7 @@ public final class OverrideList {
                     .handle((from, failure) ->
                             failure == null ? OptionalInt.of(from.view().registered(checked)) : OptionalInt.empty());
         } catch (NotServingException | OverBudgetException e) {
-            return CompletableFuture.completedFuture(OptionalInt.empty()); // the override is set all the same
+            return CompletableFuture.completedFuture(OptionalInt.empty()); // the status override is set regardless
         }
     }
 
@@ -106,7 +106,7 @@ public final class OverrideList {
                 key -> String.join(BREAK, key.namespace(), key.zone(), ""));
     }
 
-    /** The scope of a text that was made here: the seal of its token says so. */
+    /** Parses the scope of a status override from a page token whose checksum has been verified. */
     private static OverrideScope scope(String text) {
         String[] names = text.split(BREAK, -1);
         return switch (names.length) {

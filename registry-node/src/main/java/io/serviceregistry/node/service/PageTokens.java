@@ -9,29 +9,29 @@ import java.util.Base64;
 import java.util.TreeSet;
 
 /**
- * The tokens that say where the next page of a list begins, opaque to callers: the last name of the page before, sealed with all
- * that the list depends on. Any node of the cluster reads them.
+ * Encodes and decodes opaque page tokens. A token contains the last name of the previous page and a checksum over the query parameters. It
+ * is valid on every node of the cluster.
  *
- * <p>The seal finds mistakes, not forgers: a forged token would only begin a page elsewhere.
+ * <p>The checksum detects mistakes, not forgery: a forged token could only start a page at another position.
  *
- * @param list all that must be the same on the next page
- * @param inWords the same, as the error says it
+ * @param list the query parameters that must not change between pages
+ * @param inWords the names of these parameters, for error messages
  */
 record PageTokens(String list, String inWords) {
     private static final int SEAL_BYTES = 8;
-    private static final int MAX_LENGTH = 1_100; // three names of 255 bytes and the seal, in base 64
+    private static final int MAX_LENGTH = 1_100; // three 255-byte names and the checksum, in Base64
 
-    /** Of the services of a namespace. */
+    /** Returns the token codec for listing the services of a namespace. */
     static PageTokens ofServices(String clusterId, String namespace) {
         return new PageTokens(String.join("\n", "services", clusterId, namespace), "namespace");
     }
 
-    /** Of all namespaces. */
+    /** Returns the token codec for listing namespaces. */
     static PageTokens ofNamespaces(String clusterId) {
         return new PageTokens(String.join("\n", "namespaces", clusterId), "cluster");
     }
 
-    /** Of the changes of the past that a query wants. */
+    /** Returns the token codec for a query of recent changes. */
     static PageTokens ofChanges(String clusterId, long foundingId, ChangesQuery query) {
         String list = String.join(
                 "\n",
@@ -46,26 +46,26 @@ record PageTokens(String list, String inWords) {
         return new PageTokens(list, "namespace, service, instance id, reasons and times");
     }
 
-    /** Of the overrides of a namespace, or of all. */
+    /** Returns the token codec for listing the status overrides of one namespace, or of all if it is empty. */
     static PageTokens ofOverrides(String clusterId, String namespace) {
         return new PageTokens(String.join("\n", "overrides", clusterId, namespace), "namespace");
     }
 
-    /** Of all grants. */
+    /** Returns the token codec for listing grants. */
     static PageTokens ofGrants(String clusterId) {
         return new PageTokens(String.join("\n", "grants", clusterId), "cluster");
     }
 
-    /** Of the history of a service, or of one of its instances. */
+    /** Returns the token codec for the history of a service or of one of its instances. */
     static PageTokens ofHistory(String clusterId, long foundingId, ServiceKey service, String instanceId) {
         return new PageTokens(
                 String.join("\n", "history", numbering(clusterId, foundingId), service.toString(), instanceId),
                 "service and instance id");
     }
 
-    /** Of the instances that a query chooses. */
+    /** Returns the token codec for the instances that a query selects. */
     static PageTokens ofInstances(String clusterId, ServiceKey service, Choice choice, String selector) {
-        // The selector may hold anything and therefore comes last: no other part holds a line break.
+        // The selector comes last because it may contain line breaks, which no other part can.
         String list = String.join(
                 "\n",
                 "instances",
@@ -79,12 +79,12 @@ record PageTokens(String list, String inWords) {
         return new PageTokens(list, "service, filter, selector and preferred zone");
     }
 
-    /** A token that holds a number is valid only in the cluster that counted it. A name is a valid position in any cluster. */
+    /** Identifies the cluster by id and bootstrap id, for tokens whose position is a number that is meaningless in any other cluster. */
     private static String numbering(String clusterId, long foundingId) {
         return foundingId == 0 ? clusterId : clusterId + '\n' + foundingId;
     }
 
-    /** The token of the page that begins after a name. */
+    /** Returns the token of the page that starts after the given name. */
     String after(String lastName) {
         byte[] name = lastName.getBytes(StandardCharsets.UTF_8);
         byte[] token = Arrays.copyOf(seal(lastName), SEAL_BYTES + name.length);
@@ -92,7 +92,7 @@ record PageTokens(String list, String inWords) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
     }
 
-    /** The name after which the page begins. */
+    /** Verifies a token and returns the name after which its page starts. */
     String read(String token) {
         if (token.length() > MAX_LENGTH) {
             throw invalid();
@@ -107,14 +107,14 @@ record PageTokens(String list, String inWords) {
             throw invalid();
         }
         String name = new String(bytes, SEAL_BYTES, bytes.length - SEAL_BYTES, StandardCharsets.UTF_8);
-        // The token itself is compared too: base 64 leaves bits that do not count.
+        // Compares the re-encoded token, because Base64 decoding ignores unused trailing bits.
         if (!after(name).equals(token)) {
             throw invalid();
         }
         return name;
     }
 
-    /** A number in what was read: a forger may have put anything there. */
+    /** Parses a number from a decoded token, which may be forged and contain anything. */
     long number(String text) {
         try {
             return Long.parseLong(text);
@@ -123,7 +123,7 @@ record PageTokens(String list, String inWords) {
         }
     }
 
-    /** The same for a place in a list. */
+    /** Parses a non-negative list index from a decoded token. */
     int index(String text) {
         long index = number(text);
         if (index < 0 || index > Integer.MAX_VALUE) {

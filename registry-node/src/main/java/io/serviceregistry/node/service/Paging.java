@@ -5,17 +5,17 @@ import io.serviceregistry.node.core.model.ServiceKey;
 import java.util.List;
 
 /**
- * Which part of what was chosen is answered, checked. A page goes on after an id, not after a number of instances: whatever comes
- * and goes between two pages, none that stays is left out or answered twice.
+ * Selects one page of instances. A page starts after an instance id, not at an offset, so an instance that stays registered is neither
+ * skipped nor repeated if others come and go between requests.
  *
- * @param after the last id of the page before; empty for the first page
- * @param limit the most instances; 0 for all that are left
+ * @param after the last instance id of the previous page; empty for the first page
+ * @param limit the maximum number of instances; 0 for all remaining
  */
 public record Paging(PageTokens tokens, String after, int limit) {
-    /** A part of a list: from one position to before another, and the token for what follows; empty when nothing does. */
+    /** The index range of a page ({@code to} is exclusive) and the token of the next page, which is empty on the last page. */
     public record Page(int from, int to, String nextToken) {}
 
-    /** What a query asks for; {@link InvalidFieldException} or {@link InvalidPageTokenException} when it breaks a rule. */
+    /** Returns the pager for a query. Throws {@link InvalidFieldException} or {@link InvalidPageTokenException} if the query is invalid. */
     static Paging read(String clusterId, ServiceKey service, Choice choice, ServiceQuery query) {
         PageTokens tokens = PageTokens.ofInstances(clusterId, service, choice, query.selector());
         int limit = (int) FieldRules.number("limit", query.part().limit(), 0, Choice.MAX_INSTANCES);
@@ -23,7 +23,7 @@ public record Paging(PageTokens tokens, String after, int limit) {
         return new Paging(tokens, token.isEmpty() ? "" : tokens.read(token), limit);
     }
 
-    /** The page of a list of instances in the order of their ids. */
+    /** Returns the requested page of a list of instances, which must be sorted by id. */
     public Page of(List<InstanceView> instances) {
         int from = after.isEmpty() ? 0 : firstAfter(instances);
         int left = instances.size() - from;

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that has passed the gate: who makes it, and which rights it needs. It is judged by the state that answers it, so nothing here
- * can go stale. Thread-safe.
+ * An admitted request: its caller and the permissions that it needs. These are checked against the state that serves the request, so a
+ * ticket cannot become stale. Thread-safe.
  */
 final class Pass {
     private record Found(Access in, Optional<Rights> rights) {}
@@ -25,7 +25,7 @@ final class Pass {
     private final List<Need> needs;
     private final Auth auth;
 
-    /** A call asks some five times, nearly always of the very same grants. A thread that misses another's looks again. */
+    /** Caches the caller's permissions, which a request checks about five times. Unsynchronized: a race only causes a recomputation. */
     private @Nullable Found last;
 
     Pass(Caller caller, Action action, Proof proof, List<Need> needs, Auth auth) {
@@ -56,8 +56,8 @@ final class Pass {
         return proof.identity();
     }
 
-    /** His rights in a state; empty when it does not take his credentials. */
-    @SuppressWarnings("ReferenceEquality") // comparing all grants would cost more than it saves
+    /** Returns the caller's permissions in a view, or empty if its credentials are invalid in that view. */
+    @SuppressWarnings("ReferenceEquality") // comparing all grants would cost more than the cache saves
     Optional<Rights> findRights(CatalogView view) {
         Found found = last;
         if (found == null || found.in() != view.image().access()) {
@@ -75,9 +75,9 @@ final class Pass {
     }
 
     /**
-     * His rights in a state that allows the call.
+     * Returns the caller's permissions in a view.
      *
-     * @throws DeniedException when it does not
+     * @throws DeniedException if they do not allow the request
      */
     Rights require(CatalogView view) {
         Rights rights = findRights(view).orElseThrow(this::unproved);
@@ -88,12 +88,12 @@ final class Pass {
         return rights;
     }
 
-    /** Without operators and grants nobody could ask who lacks a right, and nothing is spent on it. */
+    /** Returns true if missing permissions are tracked. Without an operators file or any grant, no caller could request the report. */
     boolean isNoted(CatalogView view) {
         return auth.operators().areNamed() || view.image().access().revision() != 0;
     }
 
-    /** Notes those of these rights that he has not of his own. */
+    /** Records those required permissions that the caller would lack with access control enforced and no grant for anonymous callers. */
     void noteMissing(CatalogView view, Collection<Need> wanted) {
         if (!isNoted(view)) {
             return;

@@ -9,22 +9,19 @@ import io.serviceregistry.node.watch.ChangeHistory.Past;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * What has changed before somebody looked: the changes that this node keeps in memory for watches, page by page. Thread-safe, never
- * blocks.
- */
+/** Lists the recent catalog changes that this node retains in memory for watches, with pagination. Thread-safe and non-blocking. */
 public final class PastChanges {
-    /** The most changes on a page. */
+    /** Maximum number of changes per page. */
     public static final int MAX_PAGE_SIZE = 1_000;
 
     static final int DEFAULT_PAGE_SIZE = 100;
 
     /**
-     * A page, the newest changes first.
+     * A page of catalog changes, newest first.
      *
-     * @param nextPageToken for older ones; empty when there are none
-     * @param oldestRevision the oldest that is kept
-     * @param newestRevision the newest that was looked at
+     * @param nextPageToken the token for older changes; empty if there are none
+     * @param oldestRevision the oldest revision that is retained
+     * @param newestRevision the newest revision that was searched
      */
     public record Page(
             ReadView from, List<Past> changes, String nextPageToken, long oldestRevision, long newestRevision) {}
@@ -41,10 +38,10 @@ public final class PastChanges {
     }
 
     /**
-     * A page. Throws as {@link Discovery} does.
+     * Returns a page of recent changes. Fails like the methods of {@link Discovery}.
      *
-     * @param pageSize 0 means the default
-     * @param pageToken from the answer before; empty for the first page
+     * @param pageSize 0 for the default
+     * @param pageToken the token from the previous response; empty for the first page
      */
     public CompletableFuture<Page> page(Caller caller, ChangesQuery query, long pageSize, String pageToken) {
         String namespace = InstanceRules.namespace("namespace", query.namespace());
@@ -70,7 +67,7 @@ public final class PastChanges {
                                 size == 0 ? DEFAULT_PAGE_SIZE : size)));
     }
 
-    /** A namespace together with its changes. Throws as {@link Discovery} does. */
+    /** Returns a view of a namespace and its recent changes. Fails like the methods of {@link Discovery}. */
     public CompletableFuture<NamespaceView> namespace(Caller caller, String namespace, ReadOptions read) {
         String checked = InstanceRules.namespace("namespace", namespace);
         return reads.view(caller, Need.of(Verb.DISCOVER, Scope.somethingIn(checked)), read)
@@ -102,7 +99,7 @@ public final class PastChanges {
                 && (query.untilMillis() == 0 || past.timeMillis() <= query.untilMillis());
     }
 
-    /** Where a page ended: the next one begins before it. */
+    /** The position of the last change on a page. The next page continues with older changes. */
     private record Place(long revision, int index) {
         static final Place NEWEST = new Place(Long.MAX_VALUE, 0);
 

@@ -3,8 +3,8 @@ package io.serviceregistry.node.service;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to what the other nodes say of themselves. Thread-safe, does not block. */
+/** Fetches the status of other nodes. Thread-safe and non-blocking. */
 public interface PeerStatuses {
-    /** Asks a node; completes exceptionally when it does not answer in time. */
+    /** Requests the status of a node. The future fails if the node does not respond within the timeout. */
     CompletableFuture<NodeStatus> statusOf(String nodeId, Duration timeout);
 }

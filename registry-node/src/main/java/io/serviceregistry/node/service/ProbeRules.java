@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The rules of probes. A node sends what a caller wrote here, so nothing passes that could end a line, begin a second request or name
- * another host. No refusal repeats the value of a header.
+ * Validates health check probes. Nodes send these caller-supplied values over the network, so anything that could inject a line break, a
+ * second request or another host is rejected. Errors never include header values.
  */
 final class ProbeRules {
-    /** Of all probes of an instance: as much as its metadata, and room for a long token. */
+    /** Maximum total size of all probes of an instance. Equals the metadata limit, and is enough for a long token. */
     static final int MAX_BYTES = 8_192;
 
     static final int MAX_PATH_BYTES = 1_024;
@@ -37,10 +37,10 @@ final class ProbeRules {
     private static final int DEFAULT_SUCCESSES = 1;
     private static final int DEFAULT_FAILURES = 3;
 
-    /** Those by which health is asked for. The others change things or open tunnels. */
+    /** The HTTP methods allowed in health checks. Other methods modify resources or open tunnels. */
     private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "OPTIONS");
 
-    /** These say where a request ends, or what becomes of its connection. */
+    /** Forbidden headers, which control message framing or the connection. */
     private static final Set<String> FRAMING = Set.of(
             "connection",
             "content-length",
@@ -55,7 +55,7 @@ final class ProbeRules {
 
     private ProbeRules() {}
 
-    /** A valid probe, with the defaults filled in. */
+    /** Validates a probe and applies its defaults. */
     static Probe probe(String path, Probe probe) {
         requireOfItsKind(path, probe);
         boolean http = probe.kind() == Probe.Kind.HTTP;
@@ -89,7 +89,7 @@ final class ProbeRules {
         return valid;
     }
 
-    /** Of valid probes, in which all is ASCII but the text of the body. */
+    /** Checks the total size of validated probes, in which only the expected body text can be non-ASCII. */
     static void requireRoom(String path, List<Probe> probes) {
         int bytes = 0;
         for (Probe probe : probes) {
@@ -115,7 +115,7 @@ final class ProbeRules {
         }
     }
 
-    /** What would be ignored is refused: its author believes that it is checked. */
+    /** Rejects fields that do not apply to the probe's kind. If they were ignored, the user would wrongly assume that they are checked. */
     private static void requireOfItsKind(String path, Probe probe) {
         if (probe.kind() != Probe.Kind.HTTP) {
             requireAbsent(path + ".method", probe.method().isEmpty(), probe);

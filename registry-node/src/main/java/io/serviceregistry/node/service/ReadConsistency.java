@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Finds the view that is fresh enough for a read. Thread-safe, never blocks. */
+/** Provides a catalog view that meets the consistency level of a read. Thread-safe and non-blocking. */
 public final class ReadConsistency {
-    /** Some seconds of reads at the highest rates measured; a waiting read costs about a kilobyte. */
+    /** Maximum number of waiting reads: a few seconds' worth at the highest measured rates. Each uses about a kilobyte. */
     static final int MAX_WAITING = 100_000;
 
     private final ReadBarrier barrier;
@@ -39,12 +39,12 @@ public final class ReadConsistency {
         }
     }
 
-    /** How many reads of a level were begun. */
+    /** Returns the number of reads started at a consistency level. */
     public long reads(Level level) {
         return counted(level).sum();
     }
 
-    /** How many reads wait for the view that is fresh enough. */
+    /** Returns the number of reads that are waiting for a sufficiently fresh view. */
     public int waiting() {
         return waiting.get();
     }
@@ -54,9 +54,9 @@ public final class ReadConsistency {
     }
 
     /**
-     * The view for a read that arrived just now, without rights yet: use cases ask {@link Reads}.
+     * Returns the view for a read that has just arrived, without permissions. API operations use {@link Reads} instead.
      *
-     * @return completes exceptionally with {@code NoQuorumException} or {@link NotFreshEnoughException}
+     * @return a future that may fail with {@code NoQuorumException} or {@link NotFreshEnoughException}
      */
     CompletableFuture<ReadView> view(ReadOptions options, Duration budget) {
         counted(options.level()).increment();
@@ -67,9 +67,9 @@ public final class ReadConsistency {
         };
     }
 
-    /** What this node has, and how old it may be. */
+    /** Returns this node's current view and an upper bound on its age. */
     ReadView now() {
-        // The age first: what a view published in between adds makes the answer younger than it says, never older.
+        // Reads the age first: if a view is published in between, the response is fresher than reported, never staler.
         OptionalLong ageMillis = freshness.ageMillis();
         return new ReadView(views.current(), ageMillis, Rights.NONE);
     }

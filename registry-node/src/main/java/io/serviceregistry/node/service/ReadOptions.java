@@ -1,19 +1,19 @@
 package io.serviceregistry.node.service;
 
 /**
- * How a read is to be answered, as the caller says it.
+ * The consistency that a caller requests for a read, before validation.
  *
- * @param minRevision with AT_LEAST, the revision to wait for; else 0
- * @param maxAgeMillis with LOCAL, the greatest age; 0 means no bound, as it must be else
+ * @param minRevision the revision to wait for with AT_LEAST; must otherwise be 0
+ * @param maxAgeMillis the maximum staleness with LOCAL, or 0 for no limit; must otherwise be 0
  */
 public record ReadOptions(Level level, long minRevision, long maxAgeMillis) {
-    /** How fresh an answer must be. */
+    /** The consistency level of a read. */
     public enum Level {
-        /** Reflects every write acknowledged before the read arrived, on any node. */
+        /** The response reflects every write that any node acknowledged before the read arrived. */
         LINEARIZABLE,
-        /** Reflects at least a revision. */
+        /** The response reflects at least a given revision. */
         AT_LEAST,
-        /** What this node has. */
+        /** The response comes from this node's current state, which may be stale. */
         LOCAL
     }
 
@@ -26,7 +26,7 @@ public record ReadOptions(Level level, long minRevision, long maxAgeMillis) {
         return level == Level.LOCAL && maxAgeMillis == 0;
     }
 
-    /** Checks the options; {@code path} leads to them. */
+    /** Validates the read options. {@code path} is their field path in error messages. */
     void check(String path) {
         if (level != Level.AT_LEAST && minRevision != 0) {
             throw new InvalidFieldException(

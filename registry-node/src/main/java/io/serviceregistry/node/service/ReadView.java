@@ -11,18 +11,18 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * The view that a read is answered from.
+ * The catalog view that serves a read, with its age and the caller's permissions.
  *
- * @param ageMillis with LOCAL, how old it may be, when that is known
- * @param rights those of the caller in this very view
+ * @param ageMillis an upper bound on the view's age for LOCAL reads, if known
+ * @param rights the caller's permissions in this view
  */
 public record ReadView(CatalogView view, OptionalLong ageMillis, Rights rights) {
-    /** A view whose age nobody asked for; throws when it does not allow the call. */
+    /** Returns a read view without an age, or throws if the view does not authorize the request. */
     static ReadView of(CatalogView view, Pass pass) {
         return new ReadView(view, OptionalLong.empty(), pass.require(view));
     }
 
-    /** At most so many services of a namespace that the caller may see, after a name. */
+    /** Returns up to {@code limit} services of a namespace that the caller may see, starting after the given name. */
     List<Service> services(String namespace, String after, int limit) {
         return view.services(namespace, after, limit, rights::show);
     }
@@ -46,17 +46,17 @@ public record ReadView(CatalogView view, OptionalLong ageMillis, Rights rights) 
         }
     }
 
-    /** Which state it shows. */
+    /** Returns the revision, log index and registry time of this view. */
     public StatePoint state() {
         return StatePoint.of(view);
     }
 
-    /** The lease of an instance found in this view. */
+    /** Returns the lease of an instance in this view. */
     public Optional<Lease> leaseOf(Instance instance) {
         return view.findLease(instance.leaseId());
     }
 
-    /** The registry time left until a lease may lapse; empty without a TTL. */
+    /** Returns the registry time left until a lease can expire, or empty if it has no TTL. */
     public OptionalLong remainingMillis(Lease lease) {
         long lapsesAtMillis = lease.lapsesAtMillis(view.image().scalars().graceUntilMillis());
         return lapsesAtMillis == Lease.NO_DEADLINE

@@ -3,12 +3,11 @@ package io.serviceregistry.node.service;
 import io.serviceregistry.node.core.access.Rights;
 import java.util.Optional;
 
-/** Port to whether this node's view can be answered from. Thread-safe, does not block. */
+/** Reports whether this node can serve requests from its view. Thread-safe and non-blocking. */
 public interface Readiness {
     /**
-     * Why this node rejects requests, for people; empty when it accepts them. A node that has not caught up since
-     * it started has such a reason. Not knowing a leader is none: a LOCAL read is
-     * answered without one.
+     * Returns a human-readable reason why this node rejects requests, such as not having caught up since its start, or empty if it is
+     * ready. An unknown leader is no such reason, because LOCAL reads need no leader.
      */
     Optional<String> notReadyReason();
 
@@ -18,6 +17,6 @@ public interface Readiness {
     /** Returns true if the node has not caught up, and an entry in its log may reduce these permissions. */
     boolean mayBeRevoked(Rights rights);
 
-    /** How this node's state differs from that of the majority, for people; empty while it counts as right. */
+    /** Returns a human-readable description of how this node's state diverges from the majority, or empty if no divergence is known. */
     Optional<String> divergence();
 }

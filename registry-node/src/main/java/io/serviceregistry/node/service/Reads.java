@@ -3,15 +3,15 @@ package io.serviceregistry.node.service;
 import io.serviceregistry.node.core.access.Need;
 import java.util.concurrent.CompletableFuture;
 
-/** The one way of a use case to a view: admitted, fresh enough, with the caller's rights in it. Thread-safe, never blocks. */
+/** Provides catalog views to API operations, enforcing admission, read consistency and permissions. Thread-safe and non-blocking. */
 record Reads(ReadConsistency consistency, AdmissionControl admission) {
-    /** Throws as the gate does, and completes as {@link ReadConsistency} says, or with a {@link DeniedException}. */
+    /** Admits a read and returns its view. The future fails as described in {@link ReadConsistency}, or with {@link DeniedException}. */
     CompletableFuture<ReadView> view(Caller caller, Need need, ReadOptions read) {
         read.check("read");
         return view(admission.admitRead(caller, Action.READ, read, need), read);
     }
 
-    /** The same of a call that is admitted. */
+    /** Returns the view for a request that has already been admitted. */
     CompletableFuture<ReadView> view(Pass pass, ReadOptions read) {
         CompletableFuture<ReadView> found = consistency.view(read, pass.caller().budget());
         if (read.level() != ReadOptions.Level.LINEARIZABLE) {

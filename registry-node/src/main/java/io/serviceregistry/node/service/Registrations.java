@@ -24,23 +24,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What owners do: register, renew, update, report checks, deregister. Thread-safe, never blocks.
+ * API operations that register, renew, update and deregister instances, and report check results. Thread-safe and non-blocking.
  *
- * <p>Every method throws {@link InvalidFieldException} or {@link NotServingException} at once, before anything is proposed,
- * or answers with a future that completes as {@code Writes} says; a refusal by the state is a {@link RejectedException}. A null
- * request id means that the caller has none.
+ * <p>Every method either throws {@link InvalidFieldException} or {@link NotServingException} before anything is proposed, or returns a
+ * future that completes as described in {@code Writes}. It fails with {@link RejectedException} if the state machine rejects the command.
+ * The request id is null if the caller sent none.
  */
 public final class Registrations {
-    /** The most leases in one request to renew. */
+    /** Maximum number of leases in one renewal request. */
     public static final int MAX_RENEWALS = 10_000;
 
-    /** A granted registration. */
+    /** The result of a successful registration. */
     public record Registered(Position position, long leaseId, long ttlMillis) {}
 
-    /** A changed instance. */
+    /** The result of a successful instance update. */
     public record Updated(Position position, long modifiedRevision) {}
 
-    /** The outcomes of renewals: whatever is not listed was renewed. {@code denied} ascends. */
+    /** The result of a renewal request. Every lease that is not listed was renewed. {@code denied} is in ascending order. */
     public record Renewed(Position position, Outcome.Renewed exceptions, List<Long> denied) {}
 
     private final Submissions submissions;
@@ -56,7 +56,7 @@ public final class Registrations {
     /**
      * Registers an instance.
      *
-     * @param previousLeaseId the caller's former lease with {@link Condition#PREVIOUS_LEASE}, else 0
+     * @param previousLeaseId the caller's previous lease if the condition is {@link Condition#PREVIOUS_LEASE}, otherwise 0
      */
     public CompletableFuture<Registered> register(
             Caller caller,
@@ -79,7 +79,7 @@ public final class Registrations {
                 .thenApply(result -> new Registered(result.position(), leaseId(result), spec.ttlMillis()));
     }
 
-    /** Registers an instance in place of the one that the caller saw at a revision; 0 when he saw none. */
+    /** Registers an instance only if its current revision is {@code seenRevision}, where 0 means that it must not exist. */
     public CompletableFuture<Position> replace(Caller caller, InstanceDraft draft, long seenRevision) {
         RegisterInstance command = new RegisterInstance(
                 InstanceRules.spec("instance", draft),
@@ -91,14 +91,14 @@ public final class Registrations {
                 .thenApply(Result::position);
     }
 
-    /** Renews leases, 1..{@link #MAX_RENEWALS} different ones; the array stays the caller's. */
+    /** Renews 1..{@link #MAX_RENEWALS} distinct leases. The array is neither modified nor retained. */
     public CompletableFuture<Renewed> renew(Caller caller, long[] leaseIds) {
         long[] sorted = sortedDifferent(leaseIds);
         Pass pass = admission.admit(caller, Action.RENEW, Need.of(Verb.REGISTER, Scope.SOMETHING));
         return renewals.renew(pass, sorted);
     }
 
-    /** Changes an instance. */
+    /** Updates a registered instance. */
     public CompletableFuture<Updated> update(Caller caller, @Nullable RequestId request, InstanceUpdate update) {
         RequestId checked = checked(request);
         UpdateInstance command = InstanceRules.update(update);
@@ -107,7 +107,7 @@ public final class Registrations {
                 .thenApply(Registrations::updated);
     }
 
-    /** Changes the result of one check of an instance. */
+    /** Updates the result of one health check of an instance. */
     public CompletableFuture<Updated> reportCheck(Caller caller, @Nullable RequestId request, ReportCheck report) {
         RequestId checked = checked(request);
         return submissions
@@ -115,7 +115,7 @@ public final class Registrations {
                 .thenApply(Registrations::updated);
     }
 
-    /** Removes an instance; {@code leaseId} is the lease that must hold it, 0 means any. */
+    /** Removes an instance. Unless {@code leaseId} is 0, the instance must have that lease. */
     public CompletableFuture<Position> deregister(
             Caller caller, @Nullable RequestId request, InstanceKey key, long leaseId) {
         RequestId checked = checked(request);
@@ -147,7 +147,7 @@ public final class Registrations {
         return submissions.pending();
     }
 
-    /** Whoever leaves makes room, and must not wait behind those who come. */
+    /** Returns the write queue for a status change. Taking an instance out of service has priority over registrations. */
     private static Lane lane(@Nullable Status status) {
         return status == Status.DRAINING || status == Status.OUT_OF_SERVICE || status == Status.DOWN
                 ? Lane.LEAVE
@@ -163,7 +163,7 @@ public final class Registrations {
             throw InvalidFieldException.noting("lease_ids", leaseIds.length + " of them", "1.." + MAX_RENEWALS);
         }
         for (int i = 0; i < leaseIds.length; i++) {
-            if (leaseIds[i] < 1) { // the name of the field is made for a refusal alone
+            if (leaseIds[i] < 1) { // builds the field name only on failure
                 FieldRules.number("lease_ids[" + i + ']', leaseIds[i], 1, Long.MAX_VALUE);
             }
         }

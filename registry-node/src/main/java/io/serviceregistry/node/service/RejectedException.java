@@ -4,8 +4,8 @@ import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.Rejection;
 
 /**
- * The state refused a write, the same on every node. Not applied, but for {@link Rejection#REQUEST_TOO_OLD}, where nobody
- * knows any more.
+ * Thrown if the state machine rejects a write, which every node does identically. The write was not applied, except that its outcome is
+ * unknown for {@link Rejection#REQUEST_TOO_OLD}.
  */
 public final class RejectedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -21,17 +21,16 @@ public final class RejectedException extends RuntimeException {
         this.detail = detail;
     }
 
-    /** Where in the log it was refused. */
+    /** Returns the log position of the rejected command. */
     public Position position() {
         return position;
     }
 
-    /** Why. */
     public Rejection reason() {
         return reason;
     }
 
-    /** What the reason says it holds. */
+    /** Returns a number whose meaning depends on the {@link Rejection}, such as the exceeded limit. */
     public long detail() {
         return detail;
     }

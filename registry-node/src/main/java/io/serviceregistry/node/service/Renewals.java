@@ -3,14 +3,14 @@ package io.serviceregistry.node.service;
 import io.serviceregistry.node.core.command.Result;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to the renewal batcher. Thread-safe, does not block. */
+/** Submits lease renewals to the renewal batcher. Thread-safe and non-blocking. */
 public interface Renewals {
     /**
      * Renews leases.
      *
-     * @param leaseIds ascending and different; given away
-     * @param rightsBefore as in {@code RenewLeases}
-     * @return completes with {@code Outcome.Renewed}, whose lists name only these leases, or exceptionally as a write does
+     * @param leaseIds distinct ids in ascending order; the caller must not use the array afterwards
+     * @param rightsBefore the permissions revision, as defined by {@code RenewLeases}
+     * @return a future of an {@code Outcome.Renewed} that lists only these leases, or that fails like any write
      */
     CompletableFuture<Result> renew(long[] leaseIds, long rightsBefore);
 }

@@ -7,9 +7,9 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Gives a request id to requests that come without one, so that this node's own retries take effect once. Thread-safe.
+ * Assigns request ids to requests that have none, so that this node's own retries are deduplicated. Thread-safe.
  *
- * <p>The client is this process: a restarted one is another client, and what it left behind is forgotten with time.
+ * <p>The client id identifies this process. A restarted node gets a new one, and the records of the old one expire.
  */
 public final class RequestIdentity {
     private final String clientId;
@@ -17,13 +17,15 @@ public final class RequestIdentity {
     private final SortedSet<Long> unanswered = new TreeSet<>();
     private long lastSequence;
 
-    /** {@code random} must not repeat what an earlier process of this node drew: seed it from the system. */
+    /**
+     * @param random must be seeded by the system, so that the client id differs after a restart
+     */
     public RequestIdentity(String nodeId, RandomGenerator random, Views views) {
         this.clientId = String.format("node:%s:%016x%016x", nodeId, random.nextLong(), random.nextLong());
         this.views = views;
     }
 
-    /** The id of a request that begins now; it must be {@link #answered} in the end. */
+    /** Returns the id for a new request. The caller must eventually pass it to {@link #answered}. */
     RequestId begin() {
         long issuedAtMillis = views.current().image().timeMillis();
         synchronized (this) {
@@ -33,7 +35,7 @@ public final class RequestIdentity {
         }
     }
 
-    /** Nobody will try this request again: its outcome may be forgotten. */
+    /** Marks a request as finished: it will not be retried, so its outcome need not be retained for deduplication. */
     synchronized void answered(RequestId request) {
         unanswered.remove(request.sequence());
     }

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.service;
 
-/** A watch is to be resumed from a revision that this cluster has not reached. Waiting does not help. */
+/** Thrown if a watch resumes from a revision that this cluster has not reached. A retry will not help. */
 public final class RevisionInFutureException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class RevisionInFutureException extends RuntimeException {
         this.latest = latest;
     }
 
-    /** The latest revision there is. */
+    /** Returns the latest revision of the cluster. */
     public long latest() {
         return latest;
     }

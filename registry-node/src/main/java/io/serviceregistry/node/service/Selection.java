@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a choice leaves of a service in one state.
+ * The instances of a service that match the criteria of a query in one view.
  *
- * @param instances in the order of their ids
- * @param emptyReason why there is none
- * @param held true while the storm governor holds the service
- * @param total how many instances the service has
- * @param spilledOver true when the preferred zone has too few healthy ones, so that those of all zones are here
+ * @param instances the matching instances, sorted by id
+ * @param emptyReason present if no instance matches
+ * @param held true if the service is in self-preservation
+ * @param total the number of instances before filtering
+ * @param spilledOver true if all zones are included because the preferred zone has too few healthy instances
  */
 public record Selection(
         List<InstanceView> instances, Optional<EmptyReason> emptyReason, boolean held, int total, boolean spilledOver) {
-    /** What is left of a service in a view, which need not have it. */
+    /** Selects the matching instances of a service. The result is empty if the view does not contain the service. */
     public static Selection of(CatalogView view, ServiceKey service, Choice choice) {
         return view.service(service)
                 .map(found -> of(found, choice))
@@ -33,7 +33,7 @@ public record Selection(
                         choice.prefersAZone()));
     }
 
-    /** What is left of a service. Looks at each of its instances. */
+    /** Selects the matching instances of a service, by scanning all of them. */
     public static Selection of(ServiceView service, Choice choice) {
         List<InstanceView> all = service.instances();
         List<InstanceView> kept =
@@ -43,7 +43,8 @@ public record Selection(
         boolean spilledOver = false;
         if (choice.prefersAZone()) {
             List<InstanceView> inZone = kept.stream().filter(choice::prefers).toList();
-            // Lapsed and draining instances are no reason to stay in the zone, even if the filter lets them through.
+            // Only healthy instances count toward the zone minimum, even if the filter includes expired or draining
+            // ones.
             long healthy =
                     inZone.stream().filter(InstanceView::answersAsHealthy).count();
             spilledOver = healthy < choice.minInZone();

@@ -9,11 +9,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Reads selectors.
+ * Parses instance selectors.
  *
  * <pre>
  * selector := [ term { "," term } ]
- * term     := [ "!" ] name                          a tag that must (not) be there
+ * term     := [ "!" ] name                          a tag that must (not) be present
  *           | name ( "=" | "==" | "!=" ) value      metadata, or the zone
  *           | name ( "in" | "notin" ) "(" value { "," value } ")"
  * name     := "zone" | "metadata." key | key | tag
@@ -22,8 +22,7 @@ import java.util.TreeSet;
  * quoted   := " any text, with \" and \\ "
  * </pre>
  *
- * {@code zone} is the instance's zone; a metadata entry of that name is {@code metadata.zone}. Spaces between the parts mean
- * nothing.
+ * <p>{@code zone} is the instance's zone; a metadata entry with that key is {@code metadata.zone}. Spaces between tokens are ignored.
  */
 final class SelectorText {
     static final int MAX_BYTES = 1_024;
@@ -45,7 +44,7 @@ final class SelectorText {
         this.text = text;
     }
 
-    /** The selector that a field holds; an empty text chooses every instance. */
+    /** Parses the selector in a request field. Empty text selects every instance. */
     static Selector read(String field, String text) {
         if (FieldRules.bytes(text) > MAX_BYTES) {
             throw new InvalidFieldException(field, text, RULE);
@@ -178,7 +177,7 @@ final class SelectorText {
         return character > ' ' && character < 0x7F && ",()=!\"".indexOf(character) < 0;
     }
 
-    /** Takes these characters, if they come next. */
+    /** Consumes the given characters and returns true if they come next in the input. */
     private boolean take(String characters) {
         if (!text.startsWith(characters, next)) {
             return false;

@@ -9,12 +9,12 @@ import io.serviceregistry.node.core.state.StateImage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Who changed the instances of a service, from the replicated history, page by page. Thread-safe, never blocks. */
+/** Lists the replicated history of changes to a service's instances and their authors, with pagination. Thread-safe and non-blocking. */
 public final class ServiceHistory {
     static final int MAX_PAGE_SIZE = 1_000;
     static final int DEFAULT_PAGE_SIZE = 100;
 
-    /** A page, the newest first; {@code nextPageToken} is empty when it is the last. */
+    /** A page of history entries, newest first. {@code nextPageToken} is empty on the last page. */
     public record Page(ReadView from, List<Deed> deeds, String nextPageToken) {}
 
     private final String clusterId;
@@ -26,10 +26,10 @@ public final class ServiceHistory {
     }
 
     /**
-     * A page. Throws and completes as {@link Discovery} does.
+     * Returns a page of the history of a service. Fails like the methods of {@link Discovery}.
      *
-     * @param instanceId empty for all
-     * @param pageSize 0 means the default
+     * @param instanceId empty for all instances
+     * @param pageSize 0 for the default
      */
     public CompletableFuture<Page> page(
             Caller caller, ServiceKey service, String instanceId, long pageSize, String pageToken, ReadOptions read) {

@@ -4,30 +4,30 @@ import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.service.Discovery.Filter;
 
 /**
- * Which instances of a service a caller wants, as the caller says it.
+ * A query for the instances of a service, before validation.
  *
- * @param selector as {@code SelectorText} reads it; empty for all
- * @param zone where they should be, if that can be had
- * @param part which part of them
- * @param read how fresh the answer must be
+ * @param selector in the syntax of {@code SelectorText}; empty matches all
+ * @param zone the preferred zone
+ * @param part the requested page
+ * @param read the required read consistency
  */
 public record ServiceQuery(
         ServiceKey service, Filter filter, String selector, PreferredZone zone, Part part, ReadOptions read) {
     /**
-     * The zone that a caller would rather call.
+     * The zone whose instances a caller prefers.
      *
      * @param name empty for no preference
-     * @param minInstances how many healthy instances it must have, lest those of other zones are answered too; 0 means 1
+     * @param minInstances if the zone has fewer healthy instances, those of other zones are returned too; 0 means 1
      */
     public record PreferredZone(String name, long minInstances) {
         public static final PreferredZone NONE = new PreferredZone("", 0);
     }
 
     /**
-     * A part of the instances.
+     * The requested page of instances.
      *
-     * @param limit the most; 0 for all
-     * @param token from the answer before, to go on after it; empty for the first page
+     * @param limit the maximum number of instances; 0 for all
+     * @param token the token from the previous response; empty for the first page
      */
     public record Part(long limit, String token) {
         public static final Part ALL = new Part(0, "");

@@ -5,14 +5,14 @@ import io.serviceregistry.node.core.view.CatalogView;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Finds the services that have a name in any letter case. It goes letter by letter, so the number of other services hardly counts. */
+/** Finds services by name, ignoring case. Searches prefix by prefix, so the cost hardly depends on the number of services. */
 final class Spellings {
-    /** Bounds the work where somebody has registered one name in thousands of ways. */
+    /** Limits the search if a service name is registered in thousands of case variants. */
     private static final int MAX_SPELLINGS = 16;
 
     private Spellings() {}
 
-    /** Small letters first. */
+    /** Returns the registered services whose names differ from the given one at most in case, lower-case variants first. */
     static List<ServiceKey> of(ServiceKey service, CatalogView view) {
         String namespace = service.namespace();
         List<String> beginnings = List.of("");

@@ -33,7 +33,7 @@ public final class StaleReads {
     private volatile @Nullable PendingRevocations revocations;
     private volatile boolean isolated;
 
-    // Confined to check().
+    // The end of the log when it was last scanned. Accessed only by check().
     private StoredEntries.@Nullable End examined;
     private long leaderlessSinceNanos;
 
@@ -76,7 +76,7 @@ public final class StaleReads {
         return views.current().image().logIndex() >= log.committedAtStart();
     }
 
-    /** To be called about once a second, from the start of the Raft member on. */
+    /** Re-evaluates whether stale reads are served. Must be called about once a second after the Raft server has started. */
     void tick() {
         if (checking.compareAndSet(false, true)) {
             disk.execute(() -> {

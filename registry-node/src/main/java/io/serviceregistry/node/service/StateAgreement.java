@@ -4,24 +4,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a node's state compares with that of the other nodes.
+ * The result of comparing a node's state digest with those of the other nodes.
  *
- * @param comparedIndex the log index of the last comparison that the node knows of; 0 before the first
- * @param agreedIndex the last index compared at which its state was that of the majority; 0 when it never was
- * @param notCompared the nodes whose digest was missing at the last comparison, in the order of their ids
- * @param divergence how its state differs, while it does not serve because of that
+ * @param comparedIndex the log index of the last comparison known to the node; 0 before the first
+ * @param agreedIndex the last compared index at which the node matched the majority; 0 if it never did
+ * @param notCompared the ids of the nodes whose digest was missing from the last comparison, sorted
+ * @param divergence present while the node rejects requests because its state has diverged
  */
 public record StateAgreement(
         long comparedIndex, long agreedIndex, List<String> notCompared, Optional<Divergence> divergence) {
-    /** Nothing was compared yet. */
+    /** The status before the first consistency check. */
     public static final StateAgreement NONE = new StateAgreement(0, 0, List.of(), Optional.empty());
 
     /**
-     * A state that differs.
+     * A mismatch between a node's state digest and that of the majority.
      *
-     * @param logIndex the index at which it was found to differ
-     * @param digest what the node reported there, 16 hexadecimal digits; empty when it is not known any more
-     * @param majorityDigest what the majority has there; empty when no digest has a majority, or it is not known any more
+     * @param logIndex the log index at which the mismatch was detected
+     * @param digest the node's digest as 16 hexadecimal digits; empty if no longer known
+     * @param majorityDigest the majority's digest; empty if there is no majority or it is no longer known
      */
     public record Divergence(long logIndex, String digest, String majorityDigest) {
         static Divergence of(io.serviceregistry.node.agreement.Divergence found) {

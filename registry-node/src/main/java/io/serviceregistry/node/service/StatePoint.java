@@ -2,9 +2,9 @@ package io.serviceregistry.node.service;
 
 import io.serviceregistry.node.core.view.CatalogView;
 
-/** Which state an answer is of. */
+/** The revision, log index and registry time of the state that a response reflects. */
 public record StatePoint(long revision, long logIndex, long timeMillis) {
-    /** The state that a view shows. */
+    /** Returns the version of the state in a catalog view. */
     public static StatePoint of(CatalogView view) {
         return new StatePoint(
                 view.image().revision(), view.image().logIndex(), view.image().timeMillis());

@@ -18,11 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Hands the commands of the use cases to the log: admitted, identified, and not good for ever. Thread-safe. */
+/** Submits the commands of API operations to the Raft log, after admitting them and adding a request id and a deadline. Thread-safe. */
 public final class Submissions {
     /**
-     * A command is refused at a registry time later than its budget and this. The slack covers how far this node's
-     * view may lag behind the leader, whose time counts.
+     * Added to the request timeout to get a command's deadline in registry time. Covers the lag of this node's view behind the leader,
+     * whose time decides.
      */
     static final Duration NOT_AFTER_SLACK = Duration.ofSeconds(5);
 
@@ -42,16 +42,16 @@ public final class Submissions {
     /**
      * Submits a command.
      *
-     * @param request the caller's id for it, already checked; null to give it one
-     * @throws FeatureLevelTooLowException when a member may not understand it
-     * @return completes exceptionally with {@link RejectedException} when the state refuses it
+     * @param request the caller's validated request id, or null to generate one
+     * @return a future that fails with {@link RejectedException} if the state machine rejects the command
+     * @throws FeatureLevelTooLowException if a member may not support the command
      */
     CompletableFuture<Result> submit(
             Caller caller, Action action, Lane lane, @Nullable RequestId request, Command command) {
         Pass pass = admission.admit(caller, action, Objects.requireNonNull(command.need()));
         int level = views.current().image().featureLevel();
         if (command.requiredLevel() > level) {
-            // Before the log: a member of an older version would stop there.
+            // Checked before the command is logged, because a member that runs an older version would halt on it.
             throw new FeatureLevelTooLowException(command.requiredLevel(), level);
         }
         CompletableFuture<Result> result = admission
@@ -67,7 +67,7 @@ public final class Submissions {
         return pending.get();
     }
 
-    /** {@code named} is whether the log takes the names of callers. */
+    /** Writes a command. {@code named} is true if the feature level allows the caller's identity in the log entry. */
     private CompletableFuture<Result> write(
             Pass pass, Lane lane, @Nullable RequestId request, Command command, boolean named) {
         Duration budget = pass.caller().budget();
@@ -93,7 +93,7 @@ public final class Submissions {
                         "the right was taken away after an earlier attempt of this request");
             }
             if (!named) {
-                return write(pass, lane, request, command, true); // the level has risen since
+                return write(pass, lane, request, command, true); // the feature level was raised meanwhile
             }
             throw rejected.reason() == Rejection.UNAUTHENTICATED
                     ? DeniedException.wrongToken(pass.identity())
@@ -101,7 +101,7 @@ public final class Submissions {
         });
     }
 
-    /** Turns refusals into exceptions. */
+    /** Converts a rejection by the state machine into a {@link RejectedException}. */
     static CompletableFuture<Result> accepted(CompletableFuture<Result> submitted) {
         return submitted.thenApply(result -> {
             if (result.outcome() instanceof Outcome.Rejected rejected) {

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.service;
 
-/** So many reads wait on this node already that it takes no more. Waiting helps. */
+/** Thrown if the limit of reads waiting on this node is reached. A later retry may succeed. */
 public final class TooManyWaitingException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class TooManyWaitingException extends RuntimeException {
         this.limit = limit;
     }
 
-    /** How many may wait. */
+    /** Returns the maximum number of waiting reads. */
     public int limit() {
         return limit;
     }

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.service;
 
-/** All that callers can have done, whichever door they come through. A node has one of them for all its doors. */
+/** All API operations of a node. Its protocol servers share one instance. */
 public record UseCases(
         Registrations registrations,
         Discovery discovery,

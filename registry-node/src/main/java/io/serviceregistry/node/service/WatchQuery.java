@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a caller wants to be told of, as the caller says it.
+ * The parameters of a watch, before validation.
  *
- * @param services none for all of the namespace
- * @param selector as {@code SelectorText} reads it; empty for all
- * @param read how fresh the state must be that the watch begins with
- * @param resume what the caller has from an earlier watch
+ * @param services the services to watch; empty for the whole namespace
+ * @param selector in the syntax of {@code SelectorText}; empty matches all
+ * @param read the required consistency of the initial state
+ * @param resume the position reached by an earlier watch
  */
 public record WatchQuery(
         String namespace,
@@ -19,6 +19,6 @@ public record WatchQuery(
         String selector,
         ReadOptions read,
         Optional<ResumePoint> resume) {
-    /** A state that an earlier watch has led its reader to. */
+    /** The cluster and revision that an earlier watch reached, from which a new watch resumes. */
     public record ResumePoint(String clusterId, long foundingId, long revision) {}
 }

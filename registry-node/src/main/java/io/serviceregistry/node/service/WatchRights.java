@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the caller of a watch may see. The watch ends when that becomes more or less, or when his credentials end. Other changes of rights
- * leave it alone: closing a registry calls up no herd. Thread-safe.
+ * Enforces permissions on an open watch. The watch is cancelled if the set of services that its caller may see changes, or if the
+ * credentials expire. Other permission changes do not affect it, so enabling access control causes no reconnect storm. Thread-safe.
  */
 final class WatchRights implements WatchPermit {
-    /** A watch may have begun weeks before an operator asks who lacks a right. */
+    /** Interval for recording a watch's missing permissions again, as the watch may be weeks old when an operator requests the report. */
     private static final long NOTE_EVERY_MILLIS = 30_000;
 
     private final Pass pass;
@@ -34,7 +34,7 @@ final class WatchRights implements WatchPermit {
         this.notedAtMillis = from.view().image().timeMillis();
     }
 
-    /** A service that is asked for by name is shown or refused, never empty for lack of a right. */
+    /** Returns the permissions that a watch needs. Each named service needs its own, so a denial never looks like an empty service. */
     static Need[] needs(WatchFilter asked) {
         Stream<Scope> scopes = asked.services().isEmpty()
                 ? Stream.of(Scope.somethingIn(asked.namespace()))
@@ -42,7 +42,7 @@ final class WatchRights implements WatchPermit {
         return scopes.map(scope -> Need.of(Verb.DISCOVER, scope)).toArray(Need[]::new);
     }
 
-    /** Of a whole namespace, the services that he may see. */
+    /** Returns the watch filter, restricted to the services that the caller may see if the whole namespace is watched. */
     WatchFilter narrowed() {
         return isOfANamespace()
                 ? new WatchFilter(
@@ -53,7 +53,7 @@ final class WatchRights implements WatchPermit {
                 : asked;
     }
 
-    /** The watch has passed authorization, so a name is proved. */
+    /** Returns the caller's name, or its address if it is anonymous. The name is trustworthy because the watch has been authorized. */
     @Override
     public String caller() {
         return pass.identity().isAnonymous()

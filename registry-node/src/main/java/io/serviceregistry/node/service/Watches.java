@@ -20,27 +20,27 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Lets callers watch. Thread-safe, never blocks. */
+/** API operations that watch the catalog for changes. Thread-safe and non-blocking. */
 public final class Watches {
     static final int MAX_SERVICES = 100;
 
     /**
-     * The watches of a node that is lost come back over a millisecond each: the node that takes them on is busy with them for
-     * part of that time, and has the rest for its other work.
+     * Length of the reconnect window per open watch. If a node fails, the node that takes over its watches spends only part of this time on
+     * them, and can still do its other work.
      */
     private static final int SPREAD_MILLIS_PER_WATCH = 1;
 
-    /** Few watches may as well come back soon. */
+    /** Minimum reconnect window, which is short because a few watches cause little load. */
     static final int MIN_SPREAD_MILLIS = 100;
 
-    /** What a watch knows is not to grow old for long, however many they are. */
+    /** Maximum reconnect window, which limits how long watchers stay stale regardless of their number. */
     static final int MAX_SPREAD_MILLIS = 10_000;
 
     private final String clusterId;
     private final Reads reads;
     private final WatchHub hub;
 
-    /** Watches of this hub; all end when {@code admission} stops: by themselves they would never end. */
+    /** Creates the watch operations. All watches are cancelled when {@code admission} stops, because they never complete by themselves. */
     public Watches(String clusterId, ReadConsistency consistency, AdmissionControl admission, WatchHub hub) {
         this.clusterId = clusterId;
         this.reads = new Reads(consistency, admission);
@@ -49,13 +49,13 @@ public final class Watches {
     }
 
     /**
-     * Begins a watch.
+     * Starts a watch.
      *
-     * @param caller whose budget is for its beginning
-     * @return completes when it has begun, or exceptionally as reads do, with {@link RevisionInFutureException}, or with {@code
-     *     TooManyWatchesException}
-     * @throws InvalidFieldException at once
-     * @throws NotServingException at once
+     * @param caller the caller, whose timeout applies only to starting the watch
+     * @return a future that completes when the watch has started, or fails like a read, with {@link RevisionInFutureException} or with
+     *     {@code TooManyWatchesException}
+     * @throws InvalidFieldException if the query is invalid
+     * @throws NotServingException if the caller must use another node
      */
     public CompletableFuture<Subscription> watch(Caller caller, WatchQuery query, WatchOutlet outlet) {
         WatchFilter filter = filter(query);
@@ -66,7 +66,7 @@ public final class Watches {
                 .thenCompose(from -> {
                     from.requireKnown(() -> canContinue(from, query) && hasInstances(from, filter));
                     return isBehind(from, query)
-                            ? reads.view(pass, ReadOptions.LINEARIZABLE) // then it has come, if it ever was
+                            ? reads.view(pass, ReadOptions.LINEARIZABLE) // includes every committed revision
                             : CompletableFuture.completedFuture(from);
                 })
                 .thenApply(from -> {
@@ -139,7 +139,7 @@ public final class Watches {
         FieldRules.number("resume.revision", point.revision(), 0, Long.MAX_VALUE);
     }
 
-    /** What a view says of the services that were asked for by name; the query must have been accepted. */
+    /** Returns the selected instances of each service that a watch names. The query must already have been validated. */
     public static SortedMap<String, Selection> explain(CatalogView view, WatchQuery query) {
         WatchFilter filter = filter(query);
         Choice choice = Choice.of(query.filter(), selector(query));
@@ -150,17 +150,17 @@ public final class Watches {
         return explained;
     }
 
-    /** For a door that follows all changes once, on behalf of all its callers. */
+    /** Returns a catalog reader for a protocol server that follows all changes once, on behalf of all its callers. */
     public CatalogReads catalogReads() {
         return new CatalogReads(reads, hub);
     }
 
-    /** This node's state now, and how old it may be. */
+    /** Returns this node's current view and an upper bound on its age. */
     public ReadView now() {
         return reads.consistency().now();
     }
 
-    /** Over how long a time the watches of this node are to come back when they lose it. */
+    /** Returns the time window over which this node's watchers should spread their reconnects if the node fails. */
     public int reconnectSpreadMillis() {
         return reconnectSpreadMillis(hub.open());
     }
@@ -169,7 +169,7 @@ public final class Watches {
         return (int) Math.min(MAX_SPREAD_MILLIS, Math.max(MIN_SPREAD_MILLIS, (long) watches * SPREAD_MILLIS_PER_WATCH));
     }
 
-    /** Ends all watches of a node whose state was found wrong; they may begin again once it is found right. */
+    /** Cancels all watches if this node's state has diverged, and allows new watches once it is consistent again. */
     public static void judged(WatchHub hub, Optional<Divergence> found) {
         found.map(StateAgreement.Divergence::of)
                 .ifPresentOrElse(

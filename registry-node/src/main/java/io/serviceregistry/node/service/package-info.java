@@ -1,6 +1,6 @@
 /**
- * The use cases, without a transport: what callers may ask for, the rules of every field, lanes, budgets, consistency and
- * admission. Doors translate to and from the types here; a new door finds everything it needs in this package.
+ * The API operations, independent of any transport, with their validation, admission control and read consistency. Protocol servers
+ * translate requests and responses to and from the types in this package and its sub-packages.
  */
 @NullMarked
 package io.serviceregistry.node.service;

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What callers show, and the file of those who may do everything. */
+/** Fuzzes the parsing of {@code Authorization} headers and of the operators file. */
 class CredentialsFuzzTest {
     private static final String TOKEN = Gates.token("root");
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** JWTs of an issuer on loopback, at the second 0 of 1970. */
+/** Tests JWT authentication against an issuer on loopback. The clock starts at the Unix epoch. */
 class JwtsTest {
     private static final String GOOD = "{'iss': 'issuer', 'aud': 'registry', 'exp': 600, 'groups': 'ana'}";
 
@@ -141,7 +141,7 @@ class JwtsTest {
         reload();
         String jwt = signed(GOOD);
         String start = jwt.substring(0, jwt.length() - 1);
-        char last = jwt.charAt(jwt.length() - 1); // four of its bits are left over
+        char last = jwt.charAt(jwt.length() - 1); // has four unused Base64 bits
 
         assertThat(prove(jwt).flaw()).isEmpty();
         assertThat(List.of(jwt + "!", jwt + "==", jwt + ",", "\0" + jwt, start + ' ' + last, start + (char) (last + 1)))
@@ -302,7 +302,7 @@ class JwtsTest {
         }
     }
 
-    /** The signature is never checked, because no key has this id. */
+    /** Returns a JWT with a dummy signature, which is never verified because no key has this id. */
     private static String signedBy(String unknownKeyId) {
         JWSHeader header =
                 new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(unknownKeyId).build();

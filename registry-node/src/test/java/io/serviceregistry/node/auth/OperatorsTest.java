@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tokens in headers, and the file of operators. */
+/** Tests the operators file and the authentication of operators by bearer token. */
 class OperatorsTest {
     @TempDir
     Path directory;

@@ -5,9 +5,9 @@ import io.serviceregistry.node.testkit.Fixtures;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Checks with probes, for tests. */
+/** Test fixtures for health checks that have a probe. */
 final class Probed {
-    /** Two successes, three failures. */
+    /** A TCP probe with a success threshold of 2 and a failure threshold of 3. */
     static final Probe PROBE =
             new Probe(Probe.Kind.TCP, "", "", "", new TreeMap<>(), List.of(), "", false, 1_000, 1_000, 2, 3);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules as a function of the address: nothing is dialled. */
+/** Tests the probe address filter as a pure function. No connection is opened. */
 class TargetRulesTest {
     @ParameterizedTest
     @CsvSource({

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterDiaryTest {
     private final ManualClock clock = new ManualClock();
-    /** How long each of the others has run; who is not in it does not answer. */
+    /** The uptime of each other node in milliseconds. A node without an entry does not respond. */
     private final Map<String, Long> uptimes = new HashMap<>(Map.of("n2", 60_000L, "n3", 60_000L));
 
     private final Set<String> inContact = new HashSet<>();

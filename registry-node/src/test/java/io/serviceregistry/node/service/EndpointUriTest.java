@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients read by the same rules: {@code EndpointUriTest} of the client has the same table. */
+/** Tests endpoint parsing with the same table of cases as the client's endpoint parser, which must follow the same rules. */
 class EndpointUriTest {
 
     @ParameterizedTest

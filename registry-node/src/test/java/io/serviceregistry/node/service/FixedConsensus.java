@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A node's place in a cluster in which nothing moves. */
+/** A stub of a node's Raft state with a fixed role, leader and term. */
 public record FixedConsensus(String nodeId, Role role, Optional<String> leaderId, long term) implements ConsensusView {
-    /** A node that leads term 7. */
+    /** Returns the Raft state of a node that is the leader in term 7. */
     public static FixedConsensus leader(String nodeId) {
         return new FixedConsensus(nodeId, Role.LEADER, Optional.of(nodeId), 7);
     }

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node whose own view stays behind the log until a test moves it; a read barrier always shows the end of the log. */
+/** Tests renewal by instance key on a node whose local view lags until the test advances it. A read barrier returns the latest state. */
 class KeyedRenewalsTest {
     private static final Caller CALLER = Gates.anonymous(Duration.ofSeconds(2));
     private static final String INSTANCE = "payments/i-1";

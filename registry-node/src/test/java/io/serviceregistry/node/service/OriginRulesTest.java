@@ -8,7 +8,7 @@ import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.testkit.Fixtures;
 import org.junit.jupiter.api.Test;
 
-/** No request of the public schema has an origin, so its rules are not among the wrong requests. */
+/** Tests validation of an instance's protocol-specific origin data. No public request has that field, so the API tests cannot cover it. */
 class OriginRulesTest {
     private static final String FULL = "ü".repeat(Origin.MAX_DOCUMENT_BYTES / 2);
 

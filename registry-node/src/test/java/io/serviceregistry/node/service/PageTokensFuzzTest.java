@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Anybody can seal a token: whatever is within the seal, it leads to a page or is refused. */
+/** Fuzzes page tokens. Any caller can compute a valid checksum, so every token content must either yield a page or be rejected. */
 class PageTokensFuzzTest {
     private static final Caller CALLER = Gates.anonymous(Duration.ofSeconds(5));
     private static final ChangesQuery ALL = new ChangesQuery("", "", "", List.of(), 0, 0);

@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One call that needs to discover payments, while the state moves on. */
+/** Tests the authorization of one request to discover the payments service while the replicated state changes. */
 class PassTest {
     private final LoggedRegistry registry = LoggedRegistry.started();
     private final Pass pass = new Pass(

@@ -91,7 +91,7 @@ class ReadConsistencyTest {
                 budget -> barrier,
                 log.views(),
                 () -> {
-                    // Between the look at the age and the look at the view, a newer one is published.
+                    // Publishes a newer view after the age is read and before the view is read.
                     log.change(registry -> registry.register("payments/i-1"));
                     return OptionalLong.of(3);
                 },

@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A log of one node: what is submitted is written down, applied at once, and its view published. */
+/** A fake single-node log that records each submitted command, applies it immediately and publishes the resulting view. */
 public final class RecordingWrites implements Writes, Renewals {
-    /** What was submitted, and how. */
+    /** A submitted command with its write queue and timeout. */
     public record Submitted(Lane lane, LoggedCommand command, Duration budget) {}
 
     private final List<Submitted> submitted = new ArrayList<>();
@@ -51,40 +51,39 @@ public final class RecordingWrites implements Writes, Renewals {
                 Lane.RENEWAL, LoggedCommand.internal(new RenewLeases(leaseIds, rightsBefore)), Duration.ofSeconds(1));
     }
 
-    /** From now on every write fails. */
+    /** Makes all further writes fail with the given exception. */
     public synchronized void failWith(RuntimeException exception) {
         failure = exception;
     }
 
-    /** Lets the registry go on by other hands than callers'. */
+    /** Changes the registry state directly, bypassing the API, and publishes the new view. */
     public synchronized void change(Consumer<LoggedRegistry> change) {
         change.accept(registry);
         views.publish(view());
         onReplacement.accept(view());
     }
 
-    /** Tells of every change set, or of a state that others led to. */
+    /** Sets the listeners for the changes of submitted commands, and for views that result from {@link #change}. */
     public void tell(Consumer<ChangeSet> changes, Consumer<CatalogView> replacements) {
         onChange = changes;
         onReplacement = replacements;
     }
 
-    /** What was submitted so far. */
+    /** Returns all submissions so far. */
     public synchronized List<Submitted> submitted() {
         return List.copyOf(submitted);
     }
 
-    /** What was submitted last. */
+    /** Returns the most recent submission. */
     public synchronized Submitted last() {
         return submitted.get(submitted.size() - 1);
     }
 
-    /** The command submitted last. */
+    /** Returns the most recently submitted command. */
     public Command lastCommand() {
         return last().command().command();
     }
 
-    /** The views of this log. */
     public Views views() {
         return views;
     }

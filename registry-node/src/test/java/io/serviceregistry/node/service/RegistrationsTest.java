@@ -49,8 +49,8 @@ class RegistrationsTest {
 
     @Test
     void halfOfASurrogatePairIsNoText() {
-        // Each node would keep what it read: the one that took the request this, those that read the log a question
-        // mark.
+        // Nodes would diverge: the receiving node would store the surrogate, and the others would read a question mark
+        // from the log.
         InstanceUpdate update = new InstanceUpdate(
                 Fixtures.key("payments/i-1"), 0, 0, null, Map.of("name", "broken \uD83D"), null, null);
         assertThatThrownBy(() -> registrations.update(CALLER, null, update))

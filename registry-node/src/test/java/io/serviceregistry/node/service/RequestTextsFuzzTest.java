@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.testkit.Fuzz;
 import org.junit.jupiter.api.Test;
 
-/** Texts within requests are read or refused. */
+/** Fuzzes the parsers of selectors, endpoints and page tokens, which must accept their input or throw a validation error. */
 class RequestTextsFuzzTest {
     @Test
     void selectors() {

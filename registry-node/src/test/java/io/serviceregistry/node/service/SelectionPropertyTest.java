@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
-/** The laws of choosing, in the states that generated logs lead to: with lapses, holds, overrides and all. */
+/** Checks properties of instance selection and pagination in random states, including expiry, self-preservation and status overrides. */
 class SelectionPropertyTest {
     private static final List<String> SELECTORS = List.of("", "version=1", "version notin (1,2)", "blue", "!blue");
 
@@ -30,7 +30,7 @@ class SelectionPropertyTest {
         inManyStates((view, random) -> {
             ServiceKey service = Fixtures.service(random.nextInt(2) == 0 ? "a" : "b");
             Choice anywhere = anywhere(random);
-            String zone = "zone-" + random.nextInt(3); // nobody is in the third
+            String zone = "zone-" + random.nextInt(3); // the third zone has no instances
             int min = 1 + random.nextInt(3);
             Selection all = Selection.of(view, service, anywhere);
             Selection chosen =
@@ -88,7 +88,7 @@ class SelectionPropertyTest {
             List<InstanceView> all =
                     Selection.of(view, Fixtures.service("a"), anywhere(random)).instances();
             String after = "i-" + random.nextInt(10);
-            PageTokens tokens = PageTokens.ofServices("local", "default"); // not asked here
+            PageTokens tokens = PageTokens.ofServices("local", "default"); // unused by this test
             Page rest = new Paging(tokens, after, 0).of(all);
             assertThat(all.subList(rest.from(), rest.to()))
                     .isEqualTo(all.stream()

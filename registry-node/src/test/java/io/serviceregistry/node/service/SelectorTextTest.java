@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Of an instance in zone a, with the tags canary and blue, and some metadata. */
+/** Tests selectors against an instance in zone a that has the tags canary and blue, and some metadata. */
 class SelectorTextTest {
     private static final InstanceSpec INSTANCE = instance();
 
