@@ -157,7 +157,7 @@ final class Dialler {
             try {
                 return new NioSocketChannel();
             } catch (ChannelException e) {
-                throw new RejectedExecutionException("this process has no socket left", e);
+                throw new RejectedExecutionException("failed to open a socket", e);
             }
         }
     }

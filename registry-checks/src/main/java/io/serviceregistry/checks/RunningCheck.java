@@ -94,7 +94,7 @@ public final class RunningCheck implements AutoCloseable {
         try {
             listener.accept(finding);
         } catch (RuntimeException e) {
-            LOG.warn("The listener of a check has failed; the check goes on", e);
+            LOG.warn("Health check listener failed; the check continues", e);
         }
     }
 }

@@ -125,7 +125,7 @@ final class Timetable implements Executor {
     private void warnOf(Throwable noRoom) {
         if (nanos.getAsLong() - nextWarningNanos >= 0) {
             nextWarningNanos = nanos.getAsLong() + WARN_EVERY_NANOS;
-            LOG.warn("Probes find nothing, and their checks keep their status: {}", noRoom.getMessage());
+            LOG.warn("Skipping probes; their health checks keep their status: {}", noRoom.getMessage());
         }
     }
 

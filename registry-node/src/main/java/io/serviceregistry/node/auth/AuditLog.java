@@ -112,7 +112,7 @@ public final class AuditLog {
         } catch (IOException e) {
             lost.add(lines.size());
             if (!failing) {
-                LOG.warn("{}; lines are lost until it can", why(e));
+                LOG.warn("{}; audit lines are dropped until the file is writable", why(e));
             }
             failing = true;
         }

@@ -34,7 +34,7 @@ public final class Identities {
         BooleanSupplier valid = () -> clock.wallMillis() <= certificate.expiresAtMillis();
         return valid.getAsBoolean()
                 ? byToken.and(certificate.name(), valid)
-                : Proof.flawed(address, "the certificate of this connection has expired: connect again");
+                : Proof.flawed(address, "the client certificate of this connection has expired; reconnect");
     }
 
     private Proof byToken(Credentials credentials, String address) {
@@ -46,7 +46,7 @@ public final class Identities {
         }
         Credentials.Token token = credentials.token().orElse(null);
         if (token == null) {
-            return Proof.flawed(address, "the header authorization has no token (expected: Bearer TOKEN)");
+            return Proof.flawed(address, "the Authorization header has no token (expected: Bearer TOKEN)");
         }
         String hash = token.hash();
         Optional<String> operator = operators.findName(hash);
@@ -60,8 +60,8 @@ public final class Identities {
             return Proof.lasting(new Identity(List.of(), token.claims().get(), hash, address));
         }
         return jwts.map(issuer -> issuer.prove(token.text(), hash, address))
-                .orElseGet(
-                        () -> Proof.flawed(address, "the token is none of this registry (expected: reg_NAME_SECRET)"));
+                .orElseGet(() ->
+                        Proof.flawed(address, "the token was not issued by this registry (expected: reg_NAME_SECRET)"));
     }
 
     void sweep() {

@@ -59,7 +59,7 @@ public final class IssuerKeys {
             schedule.failed();
             if (!lastFailure.equals(why(e))) {
                 lastFailure = why(e);
-                LOG.warn("{}; the keys stay as they are", lastFailure);
+                LOG.warn("{}; keeping the previous keys", lastFailure);
             }
         }
     }
@@ -80,7 +80,7 @@ public final class IssuerKeys {
         boolean changed = !keys.equals(Optional.of(fetched));
         if (changed) {
             keys = Optional.of(fetched);
-            LOG.info("The issuer of JWTs has {} public keys", fetched.keys().size());
+            LOG.info("Loaded {} public keys of the JWT issuer", fetched.keys().size());
             if (!fetched.skipped().isEmpty()) {
                 LOG.warn("Skipped unusable keys in {}: {}", JwtConfig.KEYS, String.join(", ", fetched.skipped()));
             }
@@ -91,6 +91,6 @@ public final class IssuerKeys {
     private String why(Exception e) {
         String location = config.keys().toString().split("\\?", 2)[0]; // a query may contain a secret
         String hint = e instanceof SSLHandshakeException ? "; check " + JwtConfig.KEYS_CA : "";
-        return Quoted.message(JwtConfig.KEYS + ": " + location + " gives no JWK set (" + e + hint + ')');
+        return Quoted.message(JwtConfig.KEYS + ": " + location + " did not return a JWK set (" + e + hint + ')');
     }
 }

@@ -84,7 +84,7 @@ final class Jwts {
         }
         if (keys.current().isEmpty()) {
             return Proof.flawed(
-                    address, new Proof.Flaw("this node has not got the keys of the issuer of JWTs yet", true));
+                    address, new Proof.Flaw("this node has not fetched the keys of the JWT issuer yet", true));
         }
         try {
             Checked checked = check(parse(text), address);
@@ -96,11 +96,11 @@ final class Jwts {
             return Proof.flawed(address, new Proof.Flaw("the JWT " + e.getMessage(), e.ofThisNode));
         } catch (OverBudgetException e) {
             throw e;
-        // Malformed headers and characters cause runtime exceptions.
+            // Malformed headers and characters cause runtime exceptions.
         } catch (ParseException | JOSEException | RuntimeException e) {
             return Proof.flawed(
                     address,
-                    "the token is neither one of this registry nor a signed JWT with claims of the types of RFC 7519");
+                    "the token is neither a registry token nor a signed JWT with valid claim types (RFC 7519)");
         }
     }
 
@@ -140,8 +140,8 @@ final class Jwts {
     private Checked check(SignedJWT jwt, String address) throws WrongException, ParseException, JOSEException {
         JWTClaimsSet claims = jwt.getJWTClaimsSet();
         require(ALGORITHMS.contains(jwt.getHeader().getAlgorithm()), "is not signed by RSA or ECDSA");
-        require(config.issuer().equals(claims.getIssuer()), "has another iss than auth.jwt-issuer");
-        require(claims.getAudience().contains(config.audience()), "has another aud than auth.jwt-audience");
+        require(config.issuer().equals(claims.getIssuer()), "has an iss that does not match auth.jwt-issuer");
+        require(claims.getAudience().contains(config.audience()), "has an aud that does not match auth.jwt-audience");
         require(claims.getExpirationTime() != null, "has no exp");
         long expiresAtMillis = claims.getExpirationTime().toInstant().toEpochMilli();
         require(clock.wallMillis() < expiresAtMillis, "has expired");

@@ -102,7 +102,7 @@ public final class Operators {
         // The error omits the line's content, which may be a token pasted in place of its hash.
         return wrong.stream()
                 .findFirst()
-                .map(number -> "line " + number + " names nobody (expected: a name of " + ClusterConfig.ID_RULE
+                .map(number -> "line " + number + " is invalid (expected: a name of " + ClusterConfig.ID_RULE
                         + ", then the SHA-256 of a token, as registryctl token new prints them)");
     }
 }

@@ -10,8 +10,8 @@ public final class OverBudgetException extends RuntimeException {
 
     OverBudgetException(String caller, Budgets.Kind kind, int limit) {
         super(
-                caller + " is past the budget of " + limit + ' ' + kind.name().toLowerCase(Locale.ROOT)
-                        + " a second at this node",
+                caller + " exceeded the rate limit of " + limit + ' '
+                        + kind.name().toLowerCase(Locale.ROOT) + " per second on this node",
                 null,
                 false,
                 false);

@@ -156,7 +156,7 @@ public final class ClusterChecks implements ChangeFollower {
     private void assignAll() {
         index.probed().forEach(this::assign);
         LOG.info(
-                "Checks are shared among {}: this node runs {} of {}",
+                "Health checks are distributed among {}: this node runs {} of {}",
                 new TreeSet<>(colleagues.checkers().zones().keySet()),
                 runs.size(),
                 index.probed().size());
@@ -199,7 +199,7 @@ public final class ClusterChecks implements ChangeFollower {
             try {
                 step.run();
             } catch (RuntimeException e) {
-                LOG.error("A step of the checks has failed; they go on", e);
+                LOG.error("Unexpected error in a health check task; health checks continue", e);
             }
         });
     }

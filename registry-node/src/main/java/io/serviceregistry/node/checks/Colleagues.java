@@ -98,8 +98,8 @@ final class Colleagues {
         }
         return checkers.findWitness(self, check)
                 .flatMap(witness -> ask(witness, check, urgent ? MAX_QUESTIONS_TO_A_NODE : MAX_QUESTIONS_TO_A_NODE / 2))
-                .orElseGet(() ->
-                        CompletableFuture.failedFuture(new RejectedExecutionException("no node can be asked now")))
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new RejectedExecutionException("no node is available to confirm the result")))
                 .whenComplete(
                         (second, failure) -> counts.opinions(opinion(second)).increment());
     }

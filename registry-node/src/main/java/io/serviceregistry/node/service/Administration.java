@@ -134,7 +134,7 @@ public final class Administration {
         return manage(
                 caller,
                 "transfer leadership" + nodeId.map(id -> " to " + Quoted.of(id)).orElse(""),
-                "leadership has not moved in time",
+                "timed out waiting for the leadership transfer",
                 () -> {
                     // Validated only after authorization, because the error lists the cluster members.
                     if (nodeId.isPresent() && cluster.find(nodeId.get()).isEmpty()) {
@@ -151,7 +151,7 @@ public final class Administration {
         return manage(
                 caller,
                 "add member " + member.id(),
-                "the node has not caught up in time; it may yet",
+                "timed out waiting for the node to catch up; it may still be added",
                 () -> control.add(member));
     }
 
@@ -163,7 +163,7 @@ public final class Administration {
         return manage(
                 caller,
                 "remove member " + nodeId,
-                "the node was not removed in time; it may yet be",
+                "timed out removing the node; it may still be removed",
                 () -> control.remove(nodeId));
     }
 

@@ -35,7 +35,7 @@ public final class DeniedException extends RuntimeException {
         return unproved(
                 caller,
                 unreadable
-                        ? "the token is not whole (expected: reg_NAME_ and 64 hexadecimal digits)"
+                        ? "the token is malformed (expected: reg_NAME_ and 64 hexadecimal digits)"
                         : caller.token() + " is wrong, revoked or expired");
     }
 
@@ -51,7 +51,10 @@ public final class DeniedException extends RuntimeException {
 
     static DeniedException changed(Identity caller) {
         return new DeniedException(
-                Reason.PERMISSION_CHANGED, "the rights of " + shown(caller) + " have changed or expired", caller, "");
+                Reason.PERMISSION_CHANGED,
+                "the permissions of " + shown(caller) + " have changed or expired",
+                caller,
+                "");
     }
 
     public Reason reason() {

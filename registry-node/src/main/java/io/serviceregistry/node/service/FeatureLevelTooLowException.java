@@ -9,8 +9,8 @@ public final class FeatureLevelTooLowException extends RuntimeException {
 
     FeatureLevelTooLowException(int required, int present) {
         super(
-                "it needs feature level " + required + ", and the cluster is at level " + present
-                        + ": a member runs an older version, or could not be asked yet",
+                "the request needs feature level " + required + ", and the cluster is at level " + present
+                        + ": a member runs an older version, or has not reported its version yet",
                 null,
                 false,
                 false);

@@ -8,6 +8,6 @@ public final class InvalidPageTokenException extends RuntimeException {
      * @param sameAgain names the query parameters that must not change between pages
      */
     public InvalidPageTokenException(String sameAgain) {
-        super("not a page token of this registry for this " + sameAgain, null, false, false);
+        super("invalid page token: not issued by this registry for this " + sameAgain, null, false, false);
     }
 }

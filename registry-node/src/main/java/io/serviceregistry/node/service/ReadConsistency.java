@@ -80,7 +80,7 @@ public final class ReadConsistency {
         if (maxAgeMillis != 0 && (ageMillis.isEmpty() || ageMillis.getAsLong() > maxAgeMillis)) {
             String age = ageMillis.isEmpty() ? "unknown" : ageMillis.getAsLong() + " ms";
             return CompletableFuture.failedFuture(new NotFreshEnoughException(
-                    "the age of the answer is " + age + " (asked: " + maxAgeMillis + " ms)"));
+                    "the age of the local state is " + age + " (requested maximum: " + maxAgeMillis + " ms)"));
         }
         return CompletableFuture.completedFuture(view);
     }
@@ -92,8 +92,9 @@ public final class ReadConsistency {
         }
         CompletableFuture<CatalogView> reached = views.awaitRevision(revision);
         ScheduledFuture<?> deadline = timer.schedule(
-                () -> reached.completeExceptionally(new NotFreshEnoughException("revision " + revision
-                        + " has not come in time: " + views.current().image().revision() + " is the latest here")),
+                () -> reached.completeExceptionally(new NotFreshEnoughException(
+                        "timed out waiting for revision " + revision + ": this node is at revision "
+                                + views.current().image().revision())),
                 budget.toNanos(),
                 TimeUnit.NANOSECONDS);
         var unused = reached.whenComplete((view, failure) -> deadline.cancel(false));

@@ -90,7 +90,7 @@ public final class Submissions {
             }
             if (rejected.detail() != 0) {
                 throw new IndeterminateOutcomeException(
-                        "the right was taken away after an earlier attempt of this request");
+                        "the permission was revoked after an earlier attempt of this request");
             }
             if (!named) {
                 return write(pass, lane, request, command, true); // the feature level was raised meanwhile

@@ -7,7 +7,7 @@ public final class TooManyWaitingException extends RuntimeException {
     private final int limit;
 
     public TooManyWaitingException(int limit) {
-        super(limit + " reads wait on this node already", null, false, false);
+        super("too many reads are waiting on this node (limit: " + limit + ')', null, false, false);
         this.limit = limit;
     }
 

@@ -260,7 +260,8 @@ class RightsDoorTest {
 
         Throwable shed = catchThrowable(() -> discover(PAY, "payments"));
         assertThat(shed)
-                .hasMessageEndingWith("OVERLOADED: token:pay is past the budget of 10 reads a second at this node");
+                .hasMessageEndingWith(
+                        "OVERLOADED: token:pay exceeded the rate limit of 10 reads per second on this node");
         assertThat(Errors.retry(shed)).isPresent();
         assertThat(renew(PAY, 2L)).containsExactly(RenewalStatus.RENEWAL_STATUS_RENEWED);
         assertThat(discover(token("root"), "payments").getTotal()).isEqualTo(1);

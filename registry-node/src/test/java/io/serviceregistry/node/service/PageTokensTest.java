@@ -46,7 +46,8 @@ class PageTokensTest {
             assertRefused(other, token);
         }
         assertThatThrownBy(() -> instances("local", "payments", choice, "").read(token))
-                .hasMessage("not a page token of this registry for this service, filter, selector and preferred zone");
+                .hasMessage("invalid page token: not issued by this registry for this service, filter, selector"
+                        + " and preferred zone");
     }
 
     @Test

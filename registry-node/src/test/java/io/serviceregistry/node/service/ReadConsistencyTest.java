@@ -62,7 +62,7 @@ class ReadConsistencyTest {
                 consistency.view(new ReadOptions(Level.AT_LEAST, 1_000, 0), Duration.ofMillis(20));
         assertThatThrownBy(read::join)
                 .hasCauseInstanceOf(NotFreshEnoughException.class)
-                .hasMessageContaining("revision 1000 has not come in time");
+                .hasMessageContaining("timed out waiting for revision 1000");
     }
 
     @Test

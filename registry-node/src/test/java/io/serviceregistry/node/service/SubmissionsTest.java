@@ -91,8 +91,8 @@ class SubmissionsTest {
         SetOverride command = Fixtures.override(Fixtures.zone("a"), Status.DOWN);
         assertThatThrownBy(() -> submissions.submit(CALLER, Action.OVERRULE, Lane.LEAVE, null, command))
                 .isInstanceOf(FeatureLevelTooLowException.class)
-                .hasMessage("it needs feature level 2, and the cluster is at level 1: a member runs an older version,"
-                        + " or could not be asked yet");
+                .hasMessage("the request needs feature level 2, and the cluster is at level 1:"
+                        + " a member runs an older version, or has not reported its version yet");
         assertThat(log.submitted()).isEmpty();
 
         log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), 2)));
