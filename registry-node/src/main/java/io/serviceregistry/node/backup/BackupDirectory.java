@@ -94,7 +94,10 @@ public record BackupDirectory(Path path, BackupSeries series, Path dataDir, long
         }
     }
 
-    /** A full data disk would stop the node. It needs space for the log, and for a snapshot about as large as the backup. */
+    /**
+     * Fails if the backup would leave too little space for the data directory, which would stop the node. The node needs space for the log,
+     * and for a snapshot about as large as the backup.
+     */
     private void requireSpace(long backupBytes) throws IOException {
         long needed = reserveBytes + backupBytes;
         if (sharesFileSystemWithData() && Files.getFileStore(path).getUsableSpace() < needed) {
@@ -104,7 +107,7 @@ public record BackupDirectory(Path path, BackupSeries series, Path dataDir, long
     }
 
     private boolean sharesFileSystemWithData() throws IOException {
-        // Two bind mounts of one device are different file stores.
+        // Compare device ids, because two bind mounts of one device are different file stores.
         return supports("unix")
                 ? Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(dataDir, "unix:dev"))
                 : Files.getFileStore(path).equals(Files.getFileStore(dataDir));

@@ -31,15 +31,15 @@ public final class BackupSchedule {
     private static final Duration RETRY_WITHOUT_STATE = Duration.ofSeconds(1);
     private static final Duration RETRY_AFTER_FAILURE = Duration.ofMinutes(1);
 
-    /** Port to the state of the node. */
+    /** Supplies the registry state to back up. */
     public interface Source {
-        /** Returns a view that has every acknowledged write, or empty if no majority confirms one. May block for a few seconds. */
+        /** Returns a view that contains every acknowledged write, or empty if no majority confirms one. May block for a few seconds. */
         Optional<CatalogView> currentView();
 
-        /** Returns false while this node's state differs from that of the majority. */
+        /** Returns false while this node's state diverges from the majority. */
         boolean isTrusted();
 
-        /** Describes this node at a wall time. */
+        /** Returns the backup header fields that identify this node, with the given wall-clock time. */
         BackupOrigin origin(long wallMillis);
     }
 
@@ -71,7 +71,7 @@ public final class BackupSchedule {
             }
             return untilDue();
         } catch (IOException | RuntimeException e) {
-            if (!Thread.currentThread().isInterrupted()) { // else the node is stopping
+            if (!Thread.currentThread().isInterrupted()) { // an interrupt means that the node is stopping
                 failures.increment();
                 LOG.warn("Scheduled backup to {} failed: {}", directory.path(), e.toString());
             }
@@ -99,7 +99,7 @@ public final class BackupSchedule {
     private void findLastGood() throws IOException {
         for (Entry entry : directory.list()) {
             Duration age = Duration.between(entry.takenAt(), Instant.ofEpochMilli(clock.wallMillis()));
-            // A file from the future, written while the clock was wrong, must not postpone backups.
+            // A backup dated in the future, written while the clock was wrong, must not postpone new backups.
             if (!age.isNegative() && isIntact(entry)) {
                 lastGoodNanos = clock.monotonicNanos() - age.toNanos();
                 return;
@@ -117,7 +117,7 @@ public final class BackupSchedule {
         }
     }
 
-    /** Returns false if the node has no state that is fit for a backup. */
+    /** Writes a backup and deletes expired ones. Returns false if the node's state has diverged or is not confirmed by a majority. */
     private boolean backUp() throws IOException {
         long startNanos = clock.monotonicNanos();
         long wallMillis = clock.wallMillis();

@@ -13,11 +13,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file names of one node's backups of one cluster: {@code CLUSTER+NODE+FOUNDING+TIME+INDEX+INSTANCES.backup}. No id contains a
- * plus sign, so the names of two series never overlap.
+ * The file names of one node's backups of one cluster: {@code CLUSTER+NODE+BOOTSTRAP+TIME+INDEX+INSTANCES.backup}. No id contains a plus
+ * sign, so the names of two series never overlap.
  *
- * <p>{@code FOUNDING} is a hash of the founders' data directories. A cluster that lost its data and started again under the same id
- * therefore begins a new series, at any feature level, whereas a replaced member continues its own.
+ * <p>{@code BOOTSTRAP} is a hash of the data directory ids of the nodes that bootstrapped the cluster. A cluster that lost its data and
+ * restarted under the same id therefore starts a new series, at any feature level, whereas a replaced member continues its own.
  */
 public final class BackupSeries {
     private static final DateTimeFormatter TIME =
@@ -27,10 +27,10 @@ public final class BackupSeries {
 
     private final String prefix;
 
-    /** A backup as its file name describes it. */
+    /** The metadata of a backup that is encoded in its file name. */
     record Entry(String fileName, Instant takenAt, long logIndex, int instances) {}
 
-    /** Creates the series of a node, from the incarnation of each founder of its cluster. */
+    /** Creates the backup series of a node, given the data directory id (incarnation) of each node that bootstrapped the cluster. */
     public BackupSeries(String clusterId, String nodeId, SortedMap<String, String> founders) {
         UUID founding = UUID.nameUUIDFromBytes(founders.toString().getBytes(StandardCharsets.UTF_8));
         this.prefix = clusterId + '+' + nodeId + '+' + founding.toString().substring(0, FOUNDING_DIGITS) + '+';
@@ -40,12 +40,12 @@ public final class BackupSeries {
         return prefix + TIME.format(takenAt) + '+' + logIndex + '+' + instances + ".backup";
     }
 
-    /** Returns the name under which a backup is written until it is verified. */
+    /** Returns the temporary file name that a backup has until it is verified. */
     String temporaryName() {
         return '.' + prefix + "partial";
     }
 
-    /** Returns the entry of a file, or empty if the file is not part of this series. */
+    /** Parses a backup file name, or returns empty if the file is not part of this series. */
     Optional<Entry> parse(String fileName) {
         if (!fileName.startsWith(prefix)) {
             return Optional.empty();

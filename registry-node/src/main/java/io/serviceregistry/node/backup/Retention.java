@@ -3,7 +3,7 @@ package io.serviceregistry.node.backup;
 import io.serviceregistry.node.backup.BackupSeries.Entry;
 import java.util.List;
 
-/** Selects the backups of a series that may be deleted. Pure. */
+/** Selects the backups of a series that may be deleted. Has no side effects. */
 final class Retention {
     private Retention() {}
 
@@ -16,8 +16,8 @@ final class Retention {
     }
 
     /**
-     * Being later is not enough. A state that was rolled back, or that has lost more than half of its instances, may be the very
-     * accident for which the older backup is needed.
+     * Returns true if one backup makes an older one redundant. Being newer is not enough: a state that was rolled back, or that has lost
+     * more than half of its instances, may be the very incident for which the older backup is needed.
      */
     private static boolean supersedes(Entry later, Entry earlier) {
         return later.takenAt().isAfter(earlier.takenAt())

@@ -9,25 +9,25 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Where something listens: {@code host:port}, an IPv6 host in brackets, with its zone where it has one, such as {@code
- * [fe80::1%eth0]:7401}.
+ * A network address in the form {@code host:port}. An IPv6 host is written in brackets, with an optional zone, such as
+ * {@code [fe80::1%eth0]:7401}.
  *
- * @param host without brackets
+ * @param host the host name or IP address, without brackets
  */
 public record Address(String host, int port) {
     public static final String RULE = "host:port with a port of 1..65535, such as 10.0.0.7:7401 or [::1]:7401";
 
-    /** One for the process, as Java's own memory of names is. */
+    /** Shared by the whole process, like the JVM's own DNS cache. */
     private static final RememberedHosts HOSTS = new RememberedHosts(InetAddress::getAllByName);
 
     private static final Pattern FORM =
             Pattern.compile("(?:\\[([0-9A-Fa-f:.]+(?:%[A-Za-z0-9._-]+)?)]|([A-Za-z0-9._-]+)):([0-9]{1,5})");
 
     /**
-     * Reads an address.
+     * Parses a {@code host:port} address.
      *
-     * @param key named when it is none
-     * @throws ConfigException when it is none
+     * @param key the configuration key to name in the error message
+     * @throws ConfigException if the text is not a valid address
      */
     public static Address parse(String key, String text) {
         Matcher form = FORM.matcher(text);
@@ -41,17 +41,17 @@ public record Address(String host, int port) {
         return new Address(form.group(1) == null ? form.group(2) : form.group(1), port);
     }
 
-    /** The same port on another host. */
+    /** Returns an address with the same port on another host. */
     public Address on(String otherHost) {
         return new Address(otherHost, port);
     }
 
-    /** Where to connect to, by whatever name the system knows the host; what was last found, when it cannot tell. Blocks. */
+    /** Resolves the host with the system resolver, and falls back to the last successful result if that fails. Blocks. */
     public List<InetSocketAddress> lookUp() throws UnknownHostException {
         return at(HOSTS.addresses(host));
     }
 
-    /** What was last found; empty for a host that never was. */
+    /** Returns the last successfully resolved addresses, or an empty list if the host was never resolved. */
     public List<InetSocketAddress> lastFound() {
         InetAddress[] last = HOSTS.last(host);
         return last == null ? List.of() : at(last);

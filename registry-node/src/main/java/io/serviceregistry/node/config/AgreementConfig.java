@@ -1,9 +1,9 @@
 package io.serviceregistry.node.config;
 
 /**
- * How often the nodes compare their states.
+ * Settings of the consistency check, in which the nodes compare their state digests.
  *
- * @param intervalEntries the digest is noted after every so many entries; the same on all nodes
+ * @param intervalEntries the number of log entries between two recorded digests; must be the same on all nodes
  */
 public record AgreementConfig(int intervalEntries) {
     public AgreementConfig {

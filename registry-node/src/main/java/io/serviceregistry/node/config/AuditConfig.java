@@ -4,11 +4,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where a node says who changed what.
+ * Settings of the audit log, which records each change and its caller.
  *
- * @param file never the node's log: callers decide how much is written, and a full pipe would hold up every thread that logs
- * @param always false when lines are written only while the registry is closed
- * @param maxBytes at this size the file becomes {@code FILE.1}
+ * @param file the audit log file. It is separate from the node's log because callers control its volume, and a full pipe would block every
+ *     thread that logs
+ * @param always false if the log is written only while access control is enforced
+ * @param maxBytes the size at which the file is rotated to {@code FILE.1}
  */
 public record AuditConfig(Path file, boolean always, long maxBytes) {
     public static final String FILE = "audit.file";

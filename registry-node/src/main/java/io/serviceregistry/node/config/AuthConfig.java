@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How a node knows its callers.
+ * Authentication and access control settings of a node.
  *
- * @param closed true when it asks for rights from its first call on, and closes the registry as its leader
- * @param operators the file of those who may do everything through this node
+ * @param closed true if the node enforces access control from its first request, and enables it for the whole cluster when it is the leader
+ * @param operators the file of the operator tokens, which have all permissions on this node
  */
 public record AuthConfig(boolean closed, Optional<Path> operators, Optional<JwtConfig> jwt) {
     public static final String MODE = "auth.mode";

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Scheduled backups.
+ * Settings of scheduled backups.
  *
- * @param dir empty if they are disabled
+ * @param dir the backup directory, or empty if scheduled backups are disabled
  * @param keep the number of this node's backups to retain
  */
 public record BackupConfig(Optional<Path> dir, Duration interval, int keep) {

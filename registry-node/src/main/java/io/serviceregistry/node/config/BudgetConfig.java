@@ -1,6 +1,6 @@
 package io.serviceregistry.node.config;
 
-/** How many calls a second one caller may make at this node; 0 means any number. */
+/** Rate limits of this node, in requests per second and caller. 0 means unlimited. */
 public record BudgetConfig(int reads, int writes, int renewals, int watches) {
     private static final int MAX = 10_000_000;
 

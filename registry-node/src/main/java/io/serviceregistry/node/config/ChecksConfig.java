@@ -6,20 +6,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The section {@code checks}.
+ * Health check settings: the configuration section {@code checks}.
  *
- * @param allowed where this node probes although it is not safe everywhere
+ * @param allowed the restricted kinds of address to which this node may send probes
  */
 public record ChecksConfig(Set<Allowance> allowed) {
     public static final String ALLOW = "checks.allow";
 
-    /** Addresses that a node reaches, and whoever registers an instance may not. */
+    /** A kind of address that is not probed by default, because a node can reach it but a client that registers an instance might not. */
     public enum Allowance {
         LOOPBACK,
         LINK_LOCAL,
         NODES;
 
-        /** As the configuration has it. */
+        /** Returns the name as it is written in the configuration. */
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }

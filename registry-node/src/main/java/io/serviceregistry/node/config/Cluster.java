@@ -3,20 +3,23 @@ package io.serviceregistry.node.config;
 import java.util.List;
 import java.util.Optional;
 
-/** The cluster as it is now. Thread-safe, does not block. */
+/** The id and the current members of a cluster. Thread-safe and non-blocking. */
 public interface Cluster {
-    /** Its name. */
+    /** Returns the cluster id. */
     String id();
 
-    /** Returns {@code cluster.id}. Unlike {@link #id}, it outlasts a recovery, so certificates and other registries know the cluster by it. */
+    /**
+     * Returns the configured {@code cluster.id}. Unlike {@link #id}, it stays the same after a disaster recovery, so certificates and other
+     * registries identify the cluster by it.
+     */
     default String configuredId() {
         return id();
     }
 
-    /** Its members in the order of their ids: those that vote, and while the membership changes also those that did. */
+    /** Returns the voting members, ordered by id. During a membership change, the previous voters are included. */
     List<Member> members();
 
-    /** The member of an id. */
+    /** Returns the member with the given id, or empty if there is none. */
     default Optional<Member> find(String memberId) {
         for (Member member : members()) {
             if (member.id().equals(memberId)) {

@@ -8,18 +8,18 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * The cluster as it is configured: its name, and the voters with whom it begins.
+ * The configured id and initial voting members of a cluster.
  *
- * @param id {@code configuredId}, or the {@link #recoveredId} in the data directory
+ * @param id the effective id: {@code configuredId}, or the {@link #recoveredId} stored in the data directory
  * @param configuredId the value of {@code cluster.id}
  */
 public record ClusterConfig(String id, List<Member> members, String configuredId) implements Cluster {
-    /** The rule of the ids of clusters and nodes. */
+    /** The syntax of cluster ids and node ids, for error messages. */
     public static final String ID_RULE = "1..64 of [A-Za-z0-9._-]";
 
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    /** Each voter makes every write wait for more acknowledgements; five survive the loss of two. */
+    /** Maximum number of voters. More voters make every write wait for more acknowledgements, and five tolerate the loss of two. */
     public static final int MAX_MEMBERS = 5;
 
     public ClusterConfig {
@@ -43,7 +43,7 @@ public record ClusterConfig(String id, List<Member> members, String configuredId
         }
     }
 
-    /** Of a cluster that was never recovered. */
+    /** Creates the configuration of a cluster whose id was not changed by a disaster recovery. */
     public ClusterConfig(String id, List<Member> members) {
         this(id, members, id);
     }
@@ -63,12 +63,12 @@ public record ClusterConfig(String id, List<Member> members, String configuredId
                 || clusterId.matches(Pattern.quote(recoveredPrefix(configuredId)) + "[0-9a-f]{8}");
     }
 
-    /** Leaves room for the hash within the 64 characters of an id. */
+    /** Truncates the configured id so that the hash suffix fits into the 64 characters of an id. */
     private static String recoveredPrefix(String configuredId) {
         return configuredId.substring(0, Math.min(configuredId.length(), 54)) + "-r";
     }
 
-    /** Returns this cluster under the id of its data directory, if that is a {@link #recoveredId}. */
+    /** Returns a copy with the cluster id stored in the data directory if that is a {@link #recoveredId}, and an equal value otherwise. */
     ClusterConfig storedIn(Path dataDir) {
         return NodeProperties.find(dataDir)
                 .map(owner -> owner.getProperty("cluster.id"))
@@ -77,7 +77,7 @@ public record ClusterConfig(String id, List<Member> members, String configuredId
                 .orElse(this);
     }
 
-    /** Whether a text can be the id of a cluster or a node. */
+    /** Returns true if the text is a valid cluster id or node id. */
     public static boolean isId(String text) {
         return ID.matcher(text).matches();
     }

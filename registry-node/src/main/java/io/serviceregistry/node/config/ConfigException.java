@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration cannot be used. The message is one line that names the key, the value and the rule. It never contains the
- * credentials or the query of a URL, nor the content of a misplaced list or section.
+ * Thrown if the configuration is invalid. The message is one line that names the key, the value and the violated rule. It never contains
+ * the credentials or the query of a URL, nor the content of a misplaced list or section.
  */
 public final class ConfigException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
@@ -22,12 +22,12 @@ public final class ConfigException extends IllegalArgumentException {
         this.key = key;
     }
 
-    /** The key at fault, when it is a single one. */
+    /** Returns the invalid key, or empty if the error does not concern a single key. */
     public Optional<String> key() {
         return Optional.ofNullable(key);
     }
 
-    /** Masks the credentials and the query of URLs in a text from the user, also of malformed ones. */
+    /** Masks the credentials and the query of URLs in user input, even if the URLs are malformed. */
     static String redacted(String text) {
         int at = text.lastIndexOf('@');
         int scheme = text.indexOf("://");

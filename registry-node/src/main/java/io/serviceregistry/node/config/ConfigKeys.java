@@ -8,14 +8,14 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Every key there is, with its default: the one list of them. What each means is written in cluster-config/node.yaml. */
+/** The single list of all configuration keys and their defaults. The keys are documented in cluster-config/node.yaml. */
 final class ConfigKeys {
     /** Marks a key that has no default. */
     static final String REQUIRED = "";
 
     static final String MEMBERS = "cluster.members";
 
-    /** The one key whose empty value says something: at the hosts of the addresses. */
+    /** The only key for which an empty value has a meaning: listen on the hosts of the node's advertised addresses. */
     static final String BIND_HOST = "node.bind-host";
 
     private static final Set<String> OPTIONAL = Set.of(
@@ -39,7 +39,7 @@ final class ConfigKeys {
             ConsulConfig.BRIDGE,
             AuditConfig.FILE);
 
-    /** The default of each key by its path. An empty default means that the key is required, unless it is among the optional. */
+    /** The default value of each key. An empty default means that the key is required, unless it is in {@link #OPTIONAL}. */
     static final Map<String, String> DEFAULTS = defaults();
 
     private ConfigKeys() {}
@@ -140,19 +140,19 @@ final class ConfigKeys {
         return REQUIRED.equals(DEFAULTS.get(key)) && !OPTIONAL.contains(key);
     }
 
-    /** The variable that overrides a key. */
+    /** Returns the name of the environment variable that overrides a key. */
     static String variable(String key) {
         return "REGISTRY_" + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
     }
 
-    /** The names of the sections. */
+    /** Returns the names of the top-level configuration sections. */
     static SortedSet<String> sections() {
         SortedSet<String> sections = new TreeSet<>();
         DEFAULTS.keySet().forEach(key -> sections.add(key.substring(0, key.indexOf('.'))));
         return sections;
     }
 
-    /** The candidate that differs least from what was written, if any is similar at all. */
+    /** Returns the candidate that is most similar to a misspelled name, or empty if none is similar enough. */
     static Optional<String> nearest(String written, Iterable<String> candidates) {
         String nearest = null;
         int least = Math.max(2, written.length() / 3) + 1;
@@ -166,7 +166,7 @@ final class ConfigKeys {
         return Optional.ofNullable(nearest);
     }
 
-    /** How many characters must be inserted, left out or replaced to make one of the other. */
+    /** Returns the Levenshtein distance between two strings. */
     static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

@@ -24,7 +24,10 @@ final class ConfigSources {
     private final Set<String> overridden = new HashSet<>();
     private @Nullable List<Member> members;
 
-    /** Reads both sources. The places in {@code convert} get the value of YAML 1.1 instead of the typed text. */
+    /**
+     * Reads the YAML text and the environment. Scalars at the paths in {@code convert} get their YAML 1.1 value instead of the literal
+     * text.
+     */
     ConfigSources(String yaml, Map<String, String> environment, Set<String> convert) {
         this.environment = environment;
         document = YamlDocument.parse(yaml, convert);
@@ -39,7 +42,7 @@ final class ConfigSources {
         return new ConfigException(key, ConfigException.redacted(firstWord(key)) + ": no such key" + hint);
     }
 
-    /** Without a space after its colon, or in a file of variables, the value becomes part of the key. */
+    /** Strips a value from a key. YAML parses both as one key if there is no space after the colon, or if the line is {@code KEY=value}. */
     private static String firstWord(String key) {
         return key.replaceFirst("(?s)([:=]).+", "$1...");
     }
@@ -63,7 +66,7 @@ final class ConfigSources {
         return inEffect(document.tags());
     }
 
-    /** Names the variable if the value at fault comes from the environment. */
+    /** Adds the name of the environment variable to the error if the invalid value comes from the environment. */
     ConfigException withVariable(ConfigException e) {
         String place = e.key().orElse("");
         String variable = ConfigKeys.variable(keyOf(place));
@@ -98,7 +101,7 @@ final class ConfigSources {
             throw unknownKey(name, ConfigKeys.sections());
         }
         if (section.isNull()) {
-            return; // all its keys are commented out
+            return; // all keys of the section are commented out
         }
         if (!section.isObject()) {
             throw new ConfigException(name, section, "a section with keys of its own");
@@ -140,7 +143,7 @@ final class ConfigSources {
 
     private void override(String key, String value) {
         if (value.isBlank() && !key.equals(ConfigKeys.BIND_HOST)) {
-            return; // a variable that is passed through but not set
+            return; // an empty variable counts as unset
         }
         overridden.add(key);
         if (key.equals(ConfigKeys.MEMBERS)) {

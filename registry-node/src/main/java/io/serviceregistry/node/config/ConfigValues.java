@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The value of every key, from whichever source, and the types that it is read as. */
+/** Typed access to the configuration values, after the file and the environment were merged. */
 final class ConfigValues {
     private static final Pattern QUOTE_OR_DRIVE = Pattern.compile("[\"']|[A-Za-z]:[\\\\/]");
 
@@ -31,7 +31,7 @@ final class ConfigValues {
         return new ConfigException(key, key + " is missing: set it in the file or as " + ConfigKeys.variable(key));
     }
 
-    /** Returns the value of a key that takes a single one, or its default. */
+    /** Returns the value of a single-valued key, or its default. */
     String text(String key) {
         JsonNode value = values.getOrDefault(key, MissingNode.getInstance());
         if (value.isContainerNode()) {
@@ -46,7 +46,7 @@ final class ConfigValues {
         return text;
     }
 
-    /** Returns the values of a key that takes several, or its default: a YAML list, or a text with commas or spaces between them. */
+    /** Returns the values of a multi-valued key, or its default. Accepts a YAML list, or a string separated by commas or spaces. */
     List<String> list(String key) {
         JsonNode value = values.getOrDefault(key, MissingNode.getInstance());
         if (!value.isContainerNode()) {
@@ -61,7 +61,7 @@ final class ConfigValues {
         return items.isEmpty() ? ListText.split(ConfigKeys.DEFAULTS.getOrDefault(key, "")) : items;
     }
 
-    /** Returns the scalars that are set for a key, without its default. */
+    /** Returns the scalars that are set explicitly for a key, ignoring its default. */
     List<String> typed(String key) {
         JsonNode value = values.getOrDefault(key, MissingNode.getInstance());
         return items(value)
@@ -75,7 +75,7 @@ final class ConfigValues {
         return value.isArray() ? StreamSupport.stream(value.spliterator(), false) : Stream.of(value);
     }
 
-    /** Records a warning for the log of the node. */
+    /** Records a configuration warning, which the node logs at startup. */
     void warn(String warning) {
         warnings.add(warning);
     }
@@ -86,7 +86,7 @@ final class ConfigValues {
 
     Path directory(String key) {
         Path directory = path(key, "directory");
-        if (directory.toAbsolutePath().toString().contains(",")) { // between directories, to what keeps the log
+        if (directory.toAbsolutePath().toString().contains(",")) { // Ratis treats a comma as a path separator
             throw new ConfigException(
                     key, directory.toAbsolutePath().toString(), "a directory without a comma in its path");
         }
@@ -98,7 +98,7 @@ final class ConfigValues {
     }
 
     Optional<Path> findFile(String key) {
-        if (text(key).contains("-----BEGIN")) { // it may be a secret, and is not shown
+        if (text(key).contains("-----BEGIN")) { // may be a private key, so it is not printed
             throw new ConfigException(key, key + " has the text of a PEM file (expected: the name of the file)");
         }
         return text(key).isEmpty() ? Optional.empty() : Optional.of(path(key, "file"));
@@ -111,13 +111,15 @@ final class ConfigValues {
         }
         try {
             Path path = Path.of(text);
-            // It would be taken for a name below the working directory. A node that has its data there goes on.
+            // A quoted or Windows path would resolve below the working directory. Accept it only if it exists, so that
+            // a node that already has its data there still starts.
             if (QUOTE_OR_DRIVE.matcher(text).lookingAt() && !path.isAbsolute() && !Files.exists(path)) {
                 throw new ConfigException(key, text, "the " + kind + " without quotes, and without a drive of Windows");
             }
             return path;
         } catch (InvalidPathException e) {
-            // With umlauts, when the JVM runs in a locale without UTF-8; no property of Java changes that.
+            // Non-ASCII file names are invalid if the JVM runs in a locale without UTF-8. No system property changes
+            // that.
             throw new ConfigException(
                     key, text, "a name that files can have; for umlauts start Java with LC_ALL=C.UTF-8");
         }
@@ -142,7 +144,7 @@ final class ConfigValues {
     int number(String key) {
         String text = text(key);
         String digits = text.replace("_", "");
-        // Nine digits always fit; every rule on a number ends far below.
+        // Accept at most nine digits, which always fit into an int.
         if (!digits.matches("[-+]?0*[0-9]{1,9}")) {
             throw new ConfigException(key, text, "a whole number");
         }

@@ -4,10 +4,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The section {@code consul}.
+ * Settings of the Consul API: the configuration section {@code consul}.
  *
- * @param bridge the Consul agent with which catalogs are exchanged
- * @param datacenter in small letters; also a label of names in DNS
+ * @param bridge the Consul agent with which the catalog is synchronized
+ * @param datacenter the datacenter name, in lower case; also used as a label in DNS names
  */
 public record ConsulConfig(DoorConfig door, Optional<ServerUrl> bridge, String datacenter) {
     static final String BRIDGE = "consul.bridge";

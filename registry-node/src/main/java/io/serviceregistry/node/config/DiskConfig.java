@@ -3,16 +3,16 @@ package io.serviceregistry.node.config;
 import java.time.Duration;
 
 /**
- * How patient a node is with its disk.
+ * Thresholds for detecting a slow or failed disk.
  *
- * @param slowAfter a disk is slow on which something is not after this long
- * @param failedAfter a node ends that has something not on its disk after this long
+ * @param slowAfter the time after which a pending fsync marks the disk as slow
+ * @param failedAfter the time after which a pending fsync makes the node exit
  */
 public record DiskConfig(Duration slowAfter, Duration failedAfter) {
     public DiskConfig {
         Range.check("disk.slow-after", slowAfter, "300ms", "1m");
         Range.check("disk.failed-after", failedAfter, "2s", "1h");
-        // In between, leadership must have the time to move away.
+        // A leader needs time to transfer leadership between the two thresholds.
         Duration least = slowAfter.multipliedBy(3);
         if (failedAfter.compareTo(least) < 0) {
             throw new ConfigException(

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The section {@code dns}.
+ * Settings of the DNS server: the configuration section {@code dns}.
  *
- * @param domains in small letters, without a dot at either end
- * @param datacenter that of the section {@code consul}
+ * @param domains the served domains, in lower case and without leading or trailing dots
+ * @param datacenter the value of {@code consul.datacenter}
  */
 public record DnsConfig(
         DoorConfig door,
@@ -26,10 +26,10 @@ public record DnsConfig(
     static final String WEIGHT_SCALE = "dns.weight-scale";
     static final String LABEL = "[a-z0-9_-]{1,63}";
 
-    /** Leaves half of the 253 characters of a name to what stands before it. */
+    /** Maximum length of a domain. Leaves half of the 253 characters of a DNS name for the labels before the domain. */
     private static final int MAX_DOMAIN = 128;
 
-    /** Each question is compared with all. */
+    /** The number of domains is limited because every query is compared with each of them. */
     private static final int MAX_DOMAINS = 8;
 
     public DnsConfig {

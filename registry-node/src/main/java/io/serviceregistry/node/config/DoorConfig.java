@@ -1,11 +1,11 @@
 package io.serviceregistry.node.config;
 
 /**
- * What is set for each door that speaks the protocol of another system.
+ * Settings that the Consul, Eureka and DNS APIs have in common.
  *
- * @param name of its section
- * @param port its own; 0 for the HTTP port
- * @param namespace the one that its callers see: their protocols know none
+ * @param name the name of the configuration section
+ * @param port the dedicated port of the API, or 0 to share the HTTP port
+ * @param namespace the single namespace that the API serves, since these protocols have no namespaces
  */
 public record DoorConfig(String name, boolean enabled, int port, String namespace) {
     static final int MAX_PORT = 65_535;

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Finds values that are valid but probably not what their author meant. The warnings quote no values, which may be secrets. */
+/** Finds configuration values that are valid but probably unintended. The warnings quote no values, which may be secrets. */
 final class DoubtfulValues {
-    /** A variable of a shell, Compose, Kubernetes, Windows or a template engine. */
+    /** Matches a variable reference of a shell, Compose, Kubernetes, Windows or a template engine. */
     private static final Pattern VARIABLE = Pattern.compile("\\$[{(A-Za-z_]|%[A-Z_]{3,}%|\\{\\{");
 
     private static final Pattern IN_QUOTES = Pattern.compile("(?s)([\"']).*\\1");
@@ -36,13 +36,13 @@ final class DoubtfulValues {
         return warnings;
     }
 
-    /** The keys of a section have no effect if its switch was left out. */
+    /** Warns about keys that have no effect because the {@code enabled} key of their section was omitted. */
     private static void warnOfUnusedKeys(String enabled, ConfigValues values, List<String> warnings) {
         String section = enabled.substring(0, enabled.indexOf('.') + 1);
         List<String> unused = ConfigKeys.DEFAULTS.keySet().stream()
                 .filter(key -> key.startsWith(section))
                 .filter(key -> !key.equals(ConsulConfig.DATACENTER)) // DNS uses it too
-                // NodeConfig warns of these two even if the switch is false.
+                // NodeConfig warns about these two keys, even if "enabled" is explicitly false.
                 .filter(key -> !key.equals(EurekaConfig.PEERS) && !key.equals(ConsulConfig.BRIDGE))
                 .filter(key -> values.typed(key).stream().anyMatch(text -> !text.equals(ConfigKeys.DEFAULTS.get(key))))
                 .toList();

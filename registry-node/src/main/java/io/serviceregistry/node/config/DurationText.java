@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Durations as operators write them: whole numbers with a unit, the larger unit first. {@code registryctl} reads them by the same
- * rules; the table of tests is one.
+ * Parses and formats durations such as {@code 1h30m}: integers with units, largest unit first. {@code registryctl} accepts the same syntax,
+ * and both are tested against the same table.
  */
 final class DurationText {
     static final String RULE = "a duration such as 500ms, 5s, 10m or 1h30m";

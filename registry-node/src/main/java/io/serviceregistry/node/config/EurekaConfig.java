@@ -3,14 +3,14 @@ package io.serviceregistry.node.config;
 import java.util.List;
 
 /**
- * The section {@code eureka}.
+ * Settings of the Eureka API: the configuration section {@code eureka}.
  *
- * @param peers the Eureka servers that are given what is registered here
+ * @param peers the Eureka servers to which registrations are replicated
  */
 public record EurekaConfig(DoorConfig door, List<ServerUrl> peers) {
     static final String PEERS = "eureka.peers";
 
-    /** The leader remembers for each what it was told of every instance. */
+    /** The number of Eureka peers is limited because the leader tracks the replicated state of every instance for each of them. */
     private static final int MAX_PEERS = 16;
 
     public EurekaConfig {

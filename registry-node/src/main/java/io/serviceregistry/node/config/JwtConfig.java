@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The issuer whose JWTs name callers.
+ * Settings for authenticating callers with the JWTs of one issuer.
  *
- * @param audience without one, a JWT that was shown to any other service could be used here
- * @param keys where the issuer's JWK set is: a file, or a URL that nobody on the way can answer for
- * @param keysCa the CA of that URL, in place of the JDK's trust store
- * @param keysTokenFile contains a bearer token for that URL
- * @param claim the name or the dotted path of the claim with the caller's name, or with a list of names
+ * @param audience the expected audience; required, or a JWT issued for any other service could be replayed here
+ * @param keys the location of the issuer's JWK set: a file, or a URL that cannot be spoofed (HTTPS or loopback)
+ * @param keysCa the CA for that URL, used instead of the JDK's trust store
+ * @param keysTokenFile a file with a bearer token for that URL
+ * @param claim the name or dotted path of the claim that contains the caller's name, or a list of names
  */
 public record JwtConfig(
         String issuer, String audience, URI keys, Optional<Path> keysCa, Optional<Path> keysTokenFile, String claim) {

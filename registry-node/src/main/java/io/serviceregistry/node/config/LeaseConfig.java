@@ -3,10 +3,10 @@ package io.serviceregistry.node.config;
 import java.time.Duration;
 
 /**
- * How leases are watched over.
+ * Settings of lease renewal and expiry.
  *
- * @param tick how often renewals are written and expiries looked at
- * @param grace the time after a change of leader in which no lease lapses that was alive before it; for the cluster
+ * @param tick the interval at which renewals are written to the log and leases are checked for expiry
+ * @param grace the period after a leader change in which no lease expires that was alive before the change; cluster-wide
  */
 public record LeaseConfig(Duration tick, Duration grace) {
     public LeaseConfig {

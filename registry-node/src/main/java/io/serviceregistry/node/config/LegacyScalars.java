@@ -13,11 +13,12 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
- * Keeps files working that were written for releases which let YAML 1.1 convert unquoted scalars: 1.10 to 1.1, 010 to 8, no to false.
+ * Keeps configuration files working that were written for releases in which YAML 1.1 converted unquoted scalars: 1.10 to 1.1, 010 to 8, no
+ * to false.
  *
- * <p>The typed text applies, with two exceptions. A data directory that was created under converted ids keeps them, because its log and
- * the other nodes use them. And if the typed text is invalid while the converted one is valid, such as the port 0x35, the converted one
- * applies. Wherever the two readings differ in meaning, a warning states which one applies.
+ * <p>The literal text is used, with two exceptions. A data directory that was created with converted ids keeps them, because its log and
+ * the other nodes use them. And if the literal text is invalid but the converted value is valid, such as the port 0x35, the converted value
+ * is used. If the two differ in meaning, a warning states which one is used.
  */
 final class LegacyScalars {
     private static final Set<String> OWN_IDENTITY = Set.of("cluster.id", "node.id", "node.data-dir");
@@ -33,7 +34,7 @@ final class LegacyScalars {
         conversions = sources(Set.of()).conversions();
     }
 
-    /** Chooses the reading of each scalar, and builds the configuration from the sources and the warnings about them. */
+    /** Chooses the literal or the converted value of each scalar, and builds the configuration with the resulting warnings. */
     NodeConfig resolve(BiFunction<ConfigSources, List<String>, NodeConfig> build) {
         resolveIdentity();
         Map<String, ConfigException> asTyped = new HashMap<>();
@@ -60,7 +61,8 @@ final class LegacyScalars {
         if (ownsDirectory(sources(Set.copyOf(identity)).values())) {
             converted.addAll(identity);
         } else if (identity.stream().noneMatch(OWN_IDENTITY::contains)) {
-            // The directory records only its own ids, so the next start could not tell which reading created it.
+            // The data directory stores only the cluster id and its own node id, so the next start could not determine
+            // which interpretation of another member's id was used.
             throw new ConfigException(
                     identity.get(0),
                     conversions.entrySet().stream()
@@ -86,7 +88,7 @@ final class LegacyScalars {
             return ClusterConfig.isSameOrRecovered(values.text("cluster.id"), owner.getProperty("cluster.id", ""))
                     && values.text("node.id").equals(owner.getProperty("node.id"));
         } catch (IOException | ConfigException e) {
-            return false; // no directory yet, or a fault that is reported later
+            return false; // no directory yet, or an error that is reported later
         }
     }
 

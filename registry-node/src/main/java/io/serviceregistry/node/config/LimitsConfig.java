@@ -1,16 +1,16 @@
 package io.serviceregistry.node.config;
 
 /**
- * How much is taken before the rest is refused.
+ * Capacity limits, beyond which requests and connections are rejected.
  *
- * @param maxInstancesPerService for the cluster
- * @param maxInstances for the cluster
- * @param laneCommands the most commands that wait in one lane of this node
- * @param laneBytes the most bytes of commands that wait in one lane of this node
- * @param maxRequestBytes the largest request of a client
- * @param maxCallsPerConnection the most calls and streams that one connection has open
- * @param maxConnections the most connections of clients, by gRPC and HTTP together
- * @param maxConnectionsPerAddress the most of those from one address
+ * @param maxInstancesPerService maximum number of instances per service; cluster-wide
+ * @param maxInstances maximum number of instances in the registry; cluster-wide
+ * @param laneCommands maximum number of commands in each write queue of this node
+ * @param laneBytes maximum size of the commands in each write queue of this node
+ * @param maxRequestBytes maximum size of a client request
+ * @param maxCallsPerConnection maximum number of concurrent calls and streams per connection
+ * @param maxConnections maximum number of client connections, gRPC and HTTP combined
+ * @param maxConnectionsPerAddress maximum number of client connections from one IP address
  */
 public record LimitsConfig(
         int maxInstancesPerService,
@@ -26,7 +26,7 @@ public record LimitsConfig(
         Range.check("limits.max-instances", maxInstances, 1, 100_000_000);
         Range.check("limits.lane-commands", laneCommands, 1, 10_000_000);
         Range.checkSize("limits.lane-size", laneBytes, "1MB", "4GB");
-        // A request is one command, and a command must fit into one entry of 1 MB with room for what surrounds it.
+        // A request becomes one command, which must fit into a log entry of 1 MB together with its envelope.
         Range.checkSize("limits.max-request-size", maxRequestBytes, "16KB", "1MB");
         Range.check("limits.max-calls-per-connection", maxCallsPerConnection, 1, 1_000_000);
         Range.check("limits.max-connections", maxConnections, 0, 10_000_000);

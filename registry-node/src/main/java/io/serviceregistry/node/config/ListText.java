@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Splits a text that has several values: {@code a,b}, {@code a b} or, as people write it in a variable, {@code ["a", "b"]}. */
+/**
+ * Splits a string into a list of values. Accepts {@code a,b}, {@code a b}, and {@code ["a", "b"]} as often written in environment
+ * variables.
+ */
 final class ListText {
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+|;(?=\\w+://)");
     private static final Pattern BEFORE_URL = Pattern.compile("[,;\\s](?=\\w+://)");
@@ -22,7 +25,7 @@ final class ListText {
                 .toList();
     }
 
-    /** Splits an item of a YAML list. A URL stays whole, since its password may contain a comma. */
+    /** Splits an item of a YAML list. A URL is never split, since its password may contain a comma. */
     static List<String> splitItem(String item) {
         if (!item.contains("://")) {
             return split(item);

@@ -1,14 +1,14 @@
 package io.serviceregistry.node.config;
 
-/** What the node's own log looks like. */
+/** The format and level of the node's application log. */
 public record LogConfig(Format format, Level level) {
-    /** For people, or for machines. */
+    /** The log format: human-readable text, or JSON. */
     public enum Format {
         TEXT,
         JSON
     }
 
-    /** What is worth a line. */
+    /** The minimum severity of logged messages. */
     public enum Level {
         TRACE,
         DEBUG,

@@ -2,24 +2,24 @@ package io.serviceregistry.node.config;
 
 import java.util.Optional;
 
-/** A voter of the cluster, and where it is. */
+/** A voting member of the cluster, with its addresses. */
 public record Member(String id, NodeAddresses addresses) {
-    /** Where clients call. */
+    /** Returns the address of the gRPC API for clients. */
     public Address grpc() {
         return at(Port.GRPC);
     }
 
-    /** Where other nodes call. */
+    /** Returns the address for requests from other nodes. */
     public Address peer() {
         return at(Port.PEER);
     }
 
-    /** Where Raft runs. */
+    /** Returns the address of the Raft transport. */
     public Address raft() {
         return at(Port.RAFT);
     }
 
-    /** Where clients call by HTTP, if they can. */
+    /** Returns the address of the HTTP API, or empty if the member has none. */
     public Optional<Address> http() {
         return addresses.find(Port.HTTP);
     }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The list of members, from the file or from one environment variable. */
+/** Parses the list of cluster members from the configuration file or from an environment variable. */
 final class MembersText {
     static final String VARIABLE_RULE = "id=grpc,peer,raft or id=grpc,peer,raft,http for each, separated by semicolons";
 
@@ -65,7 +65,7 @@ final class MembersText {
         return node.asText().strip();
     }
 
-    /** Left out, or with nothing behind the colon. */
+    /** Returns true if the YAML key is missing or has an empty value. */
     private static boolean isAbsent(JsonNode node) {
         return node.isMissingNode()
                 || node.isNull()

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.config;
 
 /**
- * How the members change.
+ * Settings of cluster membership changes.
  *
- * @param autoReplace whether a member that returns with an empty data directory is replaced without an operator
+ * @param autoReplace whether a member that restarts with an empty data directory is replaced without operator action
  */
 public record MembershipConfig(boolean autoReplace) {
     public static final String AUTO_REPLACE = "membership.auto-replace";

@@ -6,7 +6,7 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A CIDR block, such as {@code 10.0.0.0/8}. An address without a prefix length is a block of one. */
+/** A CIDR block, such as {@code 10.0.0.0/8}. An address without a prefix length matches only itself. */
 public record Network(InetAddress base, int prefixBits) {
     private static final String OCTET = "(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(?:\\." + OCTET + "){3}");
@@ -26,13 +26,13 @@ public record Network(InetAddress base, int prefixBits) {
         return new Network(base, Integer.parseInt(parts[1]));
     }
 
-    /** Parses an IP address. Never resolves a host name. */
+    /** Parses an IP address, or returns empty if the text is not one. Never resolves a host name. */
     static Optional<InetAddress> findAddress(String text) {
         try {
             if (IPV4.matcher(text).matches()) {
                 return Optional.of(InetAddress.getByName(text));
             }
-            // In brackets, a malformed address fails without a DNS query.
+            // The brackets make a malformed address fail without a DNS query.
             return IPV6.matcher(text).matches()
                     ? Optional.of(InetAddress.getByName('[' + text + ']'))
                     : Optional.empty();

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Where a node is called, by port. */
+/** The advertised addresses of a node, by type of port. */
 public record NodeAddresses(SortedMap<Port, Address> byPort) implements Comparable<NodeAddresses> {
     private static final Comparator<NodeAddresses> ORDER = Stream.of(Port.values())
             .map(port -> Comparator.comparing((NodeAddresses addresses) -> addresses.text(port)))
@@ -22,10 +22,10 @@ public record NodeAddresses(SortedMap<Port, Address> byPort) implements Comparab
     }
 
     /**
-     * Reads what was written of them.
+     * Parses the addresses of a node.
      *
-     * @param texts the address of each port; empty or null where there is none
-     * @throws ConfigException when one is no address
+     * @param texts returns the address for each type of port, or an empty string or null if there is none
+     * @throws ConfigException if an address is invalid
      */
     public static NodeAddresses parse(Function<Port, @Nullable String> texts) {
         SortedMap<Port, Address> found = new TreeMap<>();
@@ -38,22 +38,25 @@ public record NodeAddresses(SortedMap<Port, Address> byPort) implements Comparab
         return new NodeAddresses(found);
     }
 
-    /** Where a port is, if the node has it. */
+    /** Returns the address of the given port, or empty if the node has none. */
     public Optional<Address> find(Port port) {
         return Optional.ofNullable(byPort.get(port));
     }
 
-    /** The same as a text; empty without it. */
+    /** Returns the address of the given port as a string, which is empty if the node has none. */
     public String text(Port port) {
         return find(port).map(Address::toString).orElse("");
     }
 
-    /** Whether nothing is missing that each node has. */
+    /** Returns true if all required ports have an address. */
     public boolean isWhole() {
         return Stream.of(Port.values()).filter(Port::isRequired).allMatch(byPort::containsKey);
     }
 
-    /** Any order, the same everywhere and in every release: by it nodes choose between two that were said at once. */
+    /**
+     * Defines an arbitrary order, which must be the same on all nodes and in all releases: it breaks ties between two address announcements
+     * of the same generation.
+     */
     @Override
     public int compareTo(NodeAddresses other) {
         return ORDER.compare(this, other);

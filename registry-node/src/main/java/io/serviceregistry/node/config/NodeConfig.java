@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Everything an operator sets for one node.
+ * The complete configuration of one node.
  *
- * @param inputWarnings about values whose meaning is doubtful; one line each, for the log
+ * @param inputWarnings one-line warnings about ambiguous or suspicious values, for the log
  */
 public record NodeConfig(
         ClusterConfig cluster,
@@ -48,17 +48,17 @@ public record NodeConfig(
         }
     }
 
-    /** This node among the members. */
+    /** Returns this node's entry in the list of cluster members. */
     public Member self() {
         return cluster.find(node.id()).orElseThrow();
     }
 
-    /** Where this node listens for an address that others know it by. */
+    /** Returns the address to which this node binds for one of its advertised addresses. */
     public Address bind(Address known) {
         return node.bindHost().isEmpty() ? known : known.on(node.bindHost());
     }
 
-    /** What this node proposes for the cluster when it leads. */
+    /** Returns the cluster-wide settings that this node proposes when it is the leader. */
     public ClusterSettings clusterSettings() {
         return new ClusterSettings(
                 lease.grace().toMillis(),
@@ -71,7 +71,7 @@ public record NodeConfig(
                 storm.maxHold().toMillis());
     }
 
-    /** What works, but is probably not meant; one line each, for the log. */
+    /** Returns one-line warnings about settings that are valid but probably unintended. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(inputWarnings);
         int voters = cluster.members().size();

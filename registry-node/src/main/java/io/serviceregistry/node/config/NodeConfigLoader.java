@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Reads the configuration of a node from a YAML file; environment variables override it key by key.
+ * Loads the configuration of a node from a YAML file. Environment variables override individual keys.
  *
- * <p>Every value is read as the text that was typed. The variable of a key is its path in capitals, with the prefix {@code REGISTRY_} and
- * an underscore for every dot and dash.
+ * <p>Every value is read as literal text. The variable for a key is its path in upper case, with the prefix {@code REGISTRY_} and an
+ * underscore for every dot and dash.
  */
 public final class NodeConfigLoader {
     private NodeConfigLoader() {}
 
     /**
-     * Reads a file.
+     * Loads the configuration from a file and the environment.
      *
-     * @throws ConfigException with a message for the operator, in one line
+     * @throws ConfigException if the file is unreadable or the configuration is invalid
      */
     public static NodeConfig load(Path file, Map<String, String> environment) {
         try {
@@ -32,9 +32,9 @@ public final class NodeConfigLoader {
     }
 
     /**
-     * Reads the text of a file.
+     * Parses the configuration from YAML text and the environment.
      *
-     * @throws ConfigException with a message for the operator, in one line
+     * @throws ConfigException if the configuration is invalid
      */
     public static NodeConfig parse(String yaml, Map<String, String> environment) {
         return new LegacyScalars(yaml, environment).resolve(NodeConfigLoader::build);

@@ -6,18 +6,18 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
 
-/** The record in a data directory of whom it belongs to. Its keys are those of the configuration. */
+/** The file {@code node.properties}, which records the cluster id and node id of a data directory under their configuration keys. */
 public final class NodeProperties {
     private static final String FILE = "node.properties";
 
     private NodeProperties() {}
 
-    /** Returns the file in a data directory. */
+    /** Returns the identity file of the given data directory. */
     public static RedundantFile in(Path directory) {
         return new RedundantFile(directory.resolve(FILE), "The owner of this directory. Written once; do not edit.");
     }
 
-    /** Returns the content; empty if the file is missing or unreadable, which the start of the node reports. */
+    /** Returns the stored ids, or empty if the file is missing or unreadable. Such an error is reported later during startup. */
     public static Optional<Properties> find(Path directory) {
         try {
             return in(directory).read();

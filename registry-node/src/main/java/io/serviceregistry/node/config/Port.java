@@ -3,25 +3,25 @@ package io.serviceregistry.node.config;
 import java.util.Locale;
 
 /**
- * What a node listens for, each at an address of its own. One that is added here is read, kept and told to the other nodes like the
- * others, once {@code AddressEntry} of the peer schema has a field for it.
+ * The types of port on which a node listens, each with its own address. A new constant is parsed, stored and announced to the other nodes
+ * automatically, once {@code AddressEntry} in the peer schema has a field for it.
  */
 public enum Port {
-    /** Clients, by gRPC. */
+    /** The port for gRPC clients. */
     GRPC,
-    /** The other nodes. */
+    /** The port for requests from other nodes. */
     PEER,
-    /** Raft. */
+    /** The port of the Raft transport. */
     RAFT,
-    /** Clients, by HTTP; a node may do without. */
+    /** The optional port for HTTP clients. */
     HTTP;
 
-    /** Its name wherever it is written: in configurations, files and schemas. */
+    /** Returns the name of this port in configuration files, data files and schemas. */
     public String key() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether each node has it. */
+    /** Returns true if every node must have this port. */
     public boolean isRequired() {
         return this == GRPC || this == PEER || this == RAFT;
     }

@@ -3,11 +3,11 @@ package io.serviceregistry.node.config;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Text as a message shows it: on one line, with nothing in it that cannot be seen; a value also in quotes. */
+/** Escapes line breaks and invisible characters in text for one-line error messages, and quotes values. */
 public final class Quoted {
     private static final int MAX_SHOWN = 100;
 
-    /** Of spaces all but the common one: word processors and web pages give others, which look the same. */
+    /** Control characters and all spaces except U+0020. Text copied from word processors and web pages contains such look-alikes. */
     private static final String UNSEEN = "\\p{C}\\p{Z}&&[^ ]";
 
     private static final Pattern OF_TEXT = Pattern.compile('[' + UNSEEN + ']');
@@ -15,14 +15,14 @@ public final class Quoted {
 
     private Quoted() {}
 
-    /** A value in quotes; of a long one, how it begins. */
+    /** Returns the value escaped and in quotes, truncated if it is long. */
     public static String of(String value) {
         boolean whole = value.length() <= MAX_SHOWN;
         String shown = whole ? value : value.substring(0, MAX_SHOWN);
         return '"' + escaped(OF_VALUE, shown) + (whole ? "\"" : "...\"");
     }
 
-    /** A whole message, which may have keys and words of others in it. */
+    /** Escapes a whole message, which may contain user-supplied keys and text from libraries. */
     public static String message(String text) {
         return escaped(OF_TEXT, text);
     }

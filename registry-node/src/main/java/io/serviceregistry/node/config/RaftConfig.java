@@ -3,15 +3,15 @@ package io.serviceregistry.node.config;
 import java.time.Duration;
 
 /**
- * How the log is replicated and kept.
+ * Settings of Raft elections, snapshots and log retention.
  *
- * @param electionTimeoutMin a follower that hears nothing for this long, or up to the maximum, stands for election
- * @param requestTimeout how long a call between nodes may take
- * @param snapshotEntries a snapshot after so many entries
- * @param snapshotCommands a snapshot after so many commands; under load one entry holds hundreds
- * @param snapshotBytes a snapshot after so many bytes of entries
- * @param snapshotInterval a snapshot after so much time
- * @param preservedLogEntries kept before a snapshot, so that a node that was away shortly catches up from the log
+ * @param electionTimeoutMin the lower bound of the random time without contact to a leader after which a follower starts an election
+ * @param requestTimeout the timeout of a request between nodes
+ * @param snapshotEntries the number of log entries that triggers a snapshot
+ * @param snapshotCommands the number of commands that triggers a snapshot; under load one entry contains hundreds
+ * @param snapshotBytes the size of new log entries that triggers a snapshot
+ * @param snapshotInterval the elapsed time that triggers a snapshot
+ * @param preservedLogEntries the number of entries retained before a snapshot, so that a briefly unreachable node catches up from the log
  */
 public record RaftConfig(
         Duration electionTimeoutMin,
@@ -26,7 +26,7 @@ public record RaftConfig(
     public RaftConfig {
         Range.check("raft.election-timeout-min", electionTimeoutMin, "100ms", "1m");
         Range.check("raft.election-timeout-max", electionTimeoutMax, "100ms", "2m");
-        // Closer together, nodes stand for election at the same time and split the votes.
+        // With a narrower range of election timeouts, nodes start elections at the same time and split the vote.
         Duration least = electionTimeoutMin.plus(electionTimeoutMin.dividedBy(2));
         if (electionTimeoutMax.compareTo(least) < 0) {
             throw new ConfigException(
@@ -39,7 +39,7 @@ public record RaftConfig(
         Range.check("raft.snapshot-commands", snapshotCommands, 100, 1_000_000_000);
         Range.checkSize("raft.snapshot-size", snapshotBytes, "1MB", "4GB");
         Range.check("raft.snapshot-interval", snapshotInterval, "1s", "24h");
-        // An entry of 1 MB must fit; and a segment is what is purged at once.
+        // A log segment must fit an entry of 1 MB. It is also the unit in which the log is purged.
         Range.checkSize("raft.log-segment-size", logSegmentBytes, "2MB", "1GB");
         Range.check("raft.preserved-log-entries", preservedLogEntries, 100, 10_000_000);
     }

@@ -2,7 +2,7 @@ package io.serviceregistry.node.config;
 
 import java.time.Duration;
 
-/** The rule of most settings: from a least to a greatest value, both included. */
+/** Checks that a configuration value is within an inclusive range. */
 final class Range {
     private Range() {}
 

@@ -5,16 +5,16 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * The keys of the section {@code dns} for names outside its domains.
+ * Settings for forwarding DNS queries for names outside the served domains.
  *
- * @param recursors the resolvers for those names; empty to resolve none
- * @param clients the callers whose queries for such names are forwarded
+ * @param recursors the upstream resolvers; empty to disable forwarding
+ * @param clients the networks whose queries for such names are forwarded
  */
 public record RecursionConfig(List<InetSocketAddress> recursors, List<Network> clients) {
     static final String RECURSORS = "dns.recursors";
     static final String CLIENTS = "dns.recursion-clients";
 
-    /** A query may try each in turn. */
+    /** The number of upstream resolvers is limited because a query may try each in turn. */
     private static final int MAX_RECURSORS = 8;
 
     private static final int DNS_PORT = 53;
@@ -40,7 +40,7 @@ public record RecursionConfig(List<InetSocketAddress> recursors, List<Network> c
         return !recursors.isEmpty() && clients.stream().anyMatch(network -> network.contains(caller));
     }
 
-    /** A host name is rejected: resolving it could depend on this node. */
+    /** Parses the address of an upstream resolver. A host name is rejected, because resolving it could depend on this node. */
     private static InetSocketAddress recursor(String text) {
         Address address = text.matches("([^:]*|\\[.*]):[^:]*")
                 ? Address.parse(RECURSORS, text)

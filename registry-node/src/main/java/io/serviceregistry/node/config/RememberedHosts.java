@@ -7,15 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The system's names of hosts, and what was last found for those that cannot be looked up now: a channel that is told of a failure leaves
- * even a connection that works. Thread-safe.
+ * Resolves host names, and falls back to the last successful result if a lookup fails. A gRPC channel that is notified of a failed lookup
+ * would drop even a working connection. Thread-safe.
  */
 final class RememberedHosts {
 
-    /** More than a cluster has names. */
+    /** Maximum number of cached host names; far more than a cluster has. */
     private static final int MAX_HOSTS = 1_000;
 
-    /** Looks up a name, and blocks meanwhile, as {@link InetAddress#getAllByName} does. */
+    /** A blocking host name lookup, such as {@link InetAddress#getAllByName}. */
     interface LookUp {
         InetAddress[] addresses(String host) throws UnknownHostException;
     }
@@ -32,7 +32,7 @@ final class RememberedHosts {
         this.lookUp = lookUp;
     }
 
-    /** Where a host is, or was when it could be told. Blocks. */
+    /** Resolves a host, or returns its last resolved addresses if the lookup fails. Blocks. */
     InetAddress[] addresses(String host) throws UnknownHostException {
         try {
             InetAddress[] now = lookUp.addresses(host);
@@ -47,7 +47,7 @@ final class RememberedHosts {
         }
     }
 
-    /** What was last found; null for a host that never was. */
+    /** Returns the last resolved addresses of a host, or null if it was never resolved. */
     synchronized InetAddress @Nullable [] last(String host) {
         return found.get(host);
     }

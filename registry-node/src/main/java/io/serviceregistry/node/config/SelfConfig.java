@@ -3,10 +3,10 @@ package io.serviceregistry.node.config;
 import java.nio.file.Path;
 
 /**
- * What is this node's alone: the section {@code node}.
+ * Settings that are specific to this node: the configuration section {@code node}.
  *
- * @param bindHost where it listens; empty means the host of its address in the list of members
- * @param zone where it stands; may be empty
+ * @param bindHost the host to listen on; if empty, the hosts of this node's addresses in the member list
+ * @param zone the availability zone of this node; may be empty
  */
 public record SelfConfig(String id, Path dataDir, String bindHost, String zone) {
     static final String ZONE = "node.zone";
@@ -15,7 +15,7 @@ public record SelfConfig(String id, Path dataDir, String bindHost, String zone) 
         if (dataDir.toString().isEmpty()) {
             throw new ConfigException("node.data-dir", "", "a directory");
         }
-        bindHost = bindHost.replaceFirst("^\\[(.*:.*)]$", "$1"); // IPv6, as it is written in addresses
+        bindHost = bindHost.replaceFirst("^\\[(.*:.*)]$", "$1"); // strips the brackets of an IPv6 address
         if (!bindHost.matches("[A-Za-z0-9._:%-]*")) {
             throw new ConfigException("node.bind-host", bindHost, "a host name or an address, or empty");
         }

@@ -8,22 +8,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a server of another system is called. It is printed without user and password.
+ * The URL of an external server, such as a Consul agent. {@link #toString} omits the credentials.
  *
- * @param path without a slash at its end; may be empty
- * @param userInfo {@code user:password}, decoded; empty without
+ * @param path the path without a trailing slash; may be empty
+ * @param userInfo the decoded {@code user:password}; empty if there is none
  */
 public record ServerUrl(boolean https, Address address, String path, String userInfo) {
     private static final String RULE = "http[s]://[user:password@]host[:port][/path]";
 
-    /** Not by {@link java.net.URI}, which finds no host in a name with an underscore. */
+    /** URLs are parsed with a pattern because {@link java.net.URI} does not accept an underscore in a host name. */
     private static final Pattern FORM =
             Pattern.compile("(?i)http(s?)://(?:(.*)@)?(\\[[^]@]++]|[\\w.-]+)(:[0-9]+)?(/[\\w.~/-]*)?");
 
     /**
-     * Reads a URL.
+     * Parses a server URL.
      *
-     * @throws ConfigException when it is none; the text is not repeated, as any part of it may be of a password
+     * @throws ConfigException if the URL is invalid. The message omits the text, since any part of it may belong to a password
      */
     public static ServerUrl parse(String key, String text) {
         Matcher form = FORM.matcher(text);
@@ -39,7 +39,7 @@ public record ServerUrl(boolean https, Address address, String path, String user
                 decoded(Objects.requireNonNullElse(form.group(2), "")));
     }
 
-    /** If the host was left out, user and password look like host and port, so they are not repeated either. */
+    /** Parses host and port without quoting them in the error: if the host is missing, user and password are parsed in their place. */
     private static Address address(String key, String text) {
         try {
             return Address.parse(key, text);
@@ -48,12 +48,12 @@ public record ServerUrl(boolean https, Address address, String path, String user
         }
     }
 
-    /** A plus, and a percent sign that encodes nothing, stand for themselves. */
+    /** Decodes percent escapes. A plus sign, and a percent sign that starts no escape, are kept literally. */
     private static String decoded(String text) {
         return URLDecoder.decode(text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
     }
 
-    /** What follows the user; all of it when there is no colon. */
+    /** Returns the part of the user info after the first colon, or all of it if there is no colon. */
     public String password() {
         return userInfo.substring(userInfo.indexOf(':') + 1);
     }

@@ -5,11 +5,11 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Sizes as operators write them: a whole number with a unit; the units are powers of 1,024. */
+/** Parses and formats byte sizes such as {@code 64MB}: an integer with a unit. Units are powers of 1,024. */
 final class SizeText {
     static final String RULE = "a size such as 512KB, 64MB or 1GB";
 
-    /** With MiB and the M of Java's options: they all mean the same here. */
+    /** Also accepts MiB, and M as in JVM options. All of them mean the same as MB. */
     private static final Pattern FORM =
             Pattern.compile("([0-9]{1,9}) ?(?:([KMG])(?:i?B)?|B)", Pattern.CASE_INSENSITIVE);
 

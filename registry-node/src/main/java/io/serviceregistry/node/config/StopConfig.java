@@ -3,11 +3,11 @@ package io.serviceregistry.node.config;
 import java.time.Duration;
 
 /**
- * How long each step of stopping may take.
+ * The timeouts of the phases of a graceful shutdown.
  *
- * @param drain for the calls under way to end
- * @param leadership for another node to take over leadership
- * @param close for everything to close before the process ends anyway
+ * @param drain the time for in-flight calls to complete
+ * @param leadership the time for transferring leadership to another node
+ * @param close the time for closing all components, after which the process exits regardless
  */
 public record StopConfig(Duration drain, Duration leadership, Duration close) {
     public StopConfig {

@@ -3,11 +3,11 @@ package io.serviceregistry.node.config;
 import java.time.Duration;
 
 /**
- * When the storm governor holds a service, for the whole cluster.
+ * Cluster-wide settings of self-preservation, which retains the expired instances of a service during a mass expiry.
  *
- * @param percent when it loses more than this share of its instances; 100 turns the governor off
- * @param minLapses never for fewer lapses in its zone, or in the registry
- * @param maxHold the longest hold
+ * @param percent the percentage of a service's instances that must be exceeded by its expired ones; 100 disables self-preservation
+ * @param minLapses the minimum number of expired leases, in a zone or in the registry, that counts as a mass expiry
+ * @param maxHold the maximum duration of self-preservation
  */
 public record StormConfig(int percent, int minLapses, Duration maxHold) {
     public StormConfig {

@@ -9,17 +9,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The text of a file that people edit: UTF-8, or UTF-16 with the mark that editors on Windows put before it. */
+/** Reads a user-edited text file in UTF-8, or in UTF-16 with a byte order mark as written by Windows editors. */
 public final class TextFile {
-    /** All public roots of the web together have a quarter of a MiB. */
+    /** Maximum file size. For comparison, a bundle of all public root certificates has about 256 KiB. */
     private static final int MAX_BYTES = 4 << 20;
 
     private TextFile() {}
 
     /**
-     * Reads a file.
+     * Returns the text of a file.
      *
-     * @throws ConfigException when it is too large, or in another encoding, with the line that shows it
+     * @throws ConfigException if the file is too large, or has another encoding; the message then names the first undecodable line
      */
     public static String read(Path file) throws IOException {
         byte[] bytes;
@@ -53,7 +53,7 @@ public final class TextFile {
                 .decode(ByteBuffer.wrap(bytes, begin, bytes.length - begin), text, true)
                 .isError();
         String read = text.flip().toString();
-        int nul = read.indexOf('\0'); // every second character of UTF-16 without its mark
+        int nul = read.indexOf('\0'); // NUL characters indicate UTF-16 without a byte order mark
         if (wrong || nul >= 0) {
             int line = read.substring(0, wrong ? read.length() : nul).split("\\R", -1).length;
             throw new ConfigException(

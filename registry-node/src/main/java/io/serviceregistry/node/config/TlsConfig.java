@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * TLS on all ports of a node. All files are PEM.
+ * TLS settings for all ports of a node. All files are in PEM format.
  *
- * @param cert the node's certificate, and behind it those between it and a root
- * @param ca the roots that vouch for clients, and for nodes unless {@code nodesCa} is there
- * @param reloadEvery how often the files are read
- * @param connectionAge when connections of gRPC and Raft end: one that is open keeps the certificates that it began with
+ * @param cert the node's certificate, followed by its intermediate certificates
+ * @param ca the trusted root certificates for clients, and also for nodes unless {@code nodesCa} is set
+ * @param reloadEvery the interval at which the files are reloaded
+ * @param connectionAge the maximum age of gRPC and Raft connections, since an open connection keeps using its original certificates
  */
 public record TlsConfig(
         TlsMode mode,
@@ -33,7 +33,7 @@ public record TlsConfig(
         Range.check("tls.connection-age", connectionAge, "5s", "24h");
     }
 
-    /** Returns the first key that names a file. */
+    /** Returns the first TLS file key that is set, or empty if none is. */
     Optional<String> findKeyWithFile() {
         return cert.map(file -> CERT)
                 .or(() -> key.map(file -> KEY))

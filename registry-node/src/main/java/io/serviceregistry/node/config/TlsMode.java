@@ -2,15 +2,15 @@ package io.serviceregistry.node.config;
 
 import java.util.Locale;
 
-/** The steps from plaintext to TLS, for all ports of a node. Nodes that are one step apart work together. */
+/** The stages of a rolling migration from plaintext to TLS, for all ports of a node. Nodes in adjacent stages can communicate. */
 public enum TlsMode {
-    /** Takes and dials plaintext. */
+    /** Accepts only plaintext, and connects to other nodes in plaintext. */
     OFF,
-    /** Takes both, dials plaintext. */
+    /** Accepts plaintext and TLS, and connects to other nodes in plaintext. */
     ACCEPT,
-    /** Takes both, dials TLS and never falls back. */
+    /** Accepts plaintext and TLS, and connects to other nodes with TLS, never falling back to plaintext. */
     PREFER,
-    /** Takes and dials TLS. */
+    /** Accepts only TLS, and connects to other nodes with TLS. */
     REQUIRED;
 
     static TlsMode parse(String key, String text) {
@@ -20,7 +20,7 @@ public enum TlsMode {
             }
         }
         if (text.equalsIgnoreCase("false")) {
-            return OFF; // tools that read YAML 1.1 write "off" back so
+            return OFF; // YAML 1.1 tools rewrite "off" as "false"
         }
         throw new ConfigException(key, text, "off, accept, prefer or required");
     }
@@ -37,7 +37,7 @@ public enum TlsMode {
         return this == PREFER || this == REQUIRED;
     }
 
-    /** As in a configuration. */
+    /** Returns the name as it is written in the configuration. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The proxies whose {@code X-Forwarded-For} header names the caller. Immutable; never resolves a host name. */
+/** The proxies whose {@code X-Forwarded-For} header is trusted to identify the caller. Immutable; never resolves a host name. */
 public final class TrustedProxies {
     public static final String KEY = "auth.trusted-proxies";
     public static final String HEADER = "x-forwarded-for";
@@ -46,7 +46,7 @@ public final class TrustedProxies {
         InetAddress caller = peer;
         for (int i = hops.length - 1; i >= 0 && isTrusted(caller); i--) {
             if (hops[i].isBlank()) {
-                continue; // RFC 9110 has recipients ignore empty list elements.
+                continue; // RFC 9110 requires recipients to ignore empty list elements.
             }
             Optional<InetAddress> hop = Network.findAddress(withoutPort(hops[i].strip()));
             if (hop.isEmpty()) {

@@ -1,11 +1,11 @@
 package io.serviceregistry.node.config;
 
 /**
- * What watches may take of this node.
+ * Resource limits for watches on this node.
  *
- * @param historyChanges how many changes of instances are kept, from which watches are resumed
- * @param historyBytes what they may take, roughly
- * @param maxWatches the most watches open at once
+ * @param historyChanges the number of instance changes that are retained for resuming watches
+ * @param historyBytes the approximate memory limit of the retained changes
+ * @param maxWatches the maximum number of concurrent watches
  */
 public record WatchConfig(int historyChanges, long historyBytes, int maxWatches) {
     public WatchConfig {

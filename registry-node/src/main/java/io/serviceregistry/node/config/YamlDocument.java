@@ -20,19 +20,19 @@ import java.util.regex.Pattern;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
- * The single document of a YAML file. Every scalar is the text that was typed, or null: YAML 1.1 itself would convert 1.10 to 1.1, 010
- * to 8 and no to false. Places are named like keys, such as {@code cluster.members[0].id}.
+ * A YAML file with a single document, in which every scalar is its literal text or null. YAML 1.1 would otherwise convert 1.10 to 1.1, 010
+ * to 8 and no to false. Values are identified by paths such as {@code cluster.members[0].id}.
  */
 final class YamlDocument {
-    /** A scalar that YAML 1.1 converts to another text. */
+    /** A scalar whose YAML 1.1 value differs from its literal text. */
     record Conversion(String typed, String converted) {}
 
-    private static final int MAX_DEPTH = 16; // the format has four levels
+    private static final int MAX_DEPTH = 16; // a valid configuration has four levels
     private static final Set<String> STANDARD_TAGS = Set.of("str", "int", "float", "bool", "null", "map", "seq");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final Pattern UNCHANGED_BY_YAML = Pattern.compile("0|[1-9][0-9]*|true|false");
 
-    /** A holder, because a mapper is slow to create and few files need one. */
+    /** Initializes the YAML mapper lazily, because it is slow to create and few files need it. */
     private static final class Converter {
         static final YAMLMapper MAPPER = new YAMLMapper();
     }
@@ -47,9 +47,9 @@ final class YamlDocument {
     }
 
     /**
-     * Parses the text of a file.
+     * Parses YAML text.
      *
-     * @param convert the places that get the value of YAML 1.1 instead of the typed text
+     * @param convert the paths of the scalars that get their YAML 1.1 value instead of the literal text
      * @throws ConfigException if the text is not YAML, or has several documents or an alias
      */
     static YamlDocument parse(String yaml, Set<String> convert) {
@@ -66,7 +66,7 @@ final class YamlDocument {
         }
     }
 
-    /** Returns a missing node for an empty file. */
+    /** Returns the root of the document, or a {@code MissingNode} if the file is empty. */
     JsonNode root() {
         return root;
     }
@@ -75,7 +75,7 @@ final class YamlDocument {
         return conversions;
     }
 
-    /** Returns the custom tags, such as {@code !env}, by place. They have no effect. */
+    /** Returns the custom YAML tags, such as {@code !env}, by path. They have no effect. */
     Map<String, String> tags() {
         return tags;
     }
@@ -85,7 +85,7 @@ final class YamlDocument {
             int line = line(parser);
             JsonNode document = value(parser, "", 0);
             if (document.isNull()) {
-                continue; // only a line ---
+                continue; // an empty document: only a "---" line
             }
             if (!root.isMissingNode()) {
                 throw new ConfigException(
@@ -100,7 +100,7 @@ final class YamlDocument {
             throw new ConfigException(
                     null, "line " + line(parser) + ": nested too deeply (expected: at most " + MAX_DEPTH + " levels)");
         }
-        if (parser.isCurrentAlias()) { // the parser would return its name as the value
+        if (parser.isCurrentAlias()) { // the parser would return the alias name as the value
             throw new ConfigException(
                     null,
                     "line " + line(parser) + ": *" + parser.getText()
@@ -150,7 +150,7 @@ final class YamlDocument {
         try {
             return Converter.MAPPER.<JsonNode>readTree(parser).asText();
         } catch (JsonProcessingException e) {
-            return typed; // resembles a number but is none, such as .inf
+            return typed; // resembles a number but is not one, such as .inf
         }
     }
 
@@ -158,7 +158,7 @@ final class YamlDocument {
         return parser.currentTokenLocation().getLineNr();
     }
 
-    /** The full message of the YAML parser quotes lines of the file, which may contain a password. */
+    /** Describes a syntax error without the parser's full message, which quotes lines of the file that may contain a password. */
     private static String syntaxError(JsonProcessingException e) {
         if (e.getCause() instanceof MarkedYAMLException yaml) {
             var at = yaml.getProblemMark();
@@ -174,7 +174,10 @@ final class YamlDocument {
                 + ConfigException.redacted(e.getOriginalMessage().strip().replaceAll("\\s+", " "));
     }
 
-    /** Text that is copied from a web page or a word processor may contain spaces that YAML does not recognize. */
+    /**
+     * Returns a hint if the text has an invisible character or a space that YAML does not recognize, as text copied from a web page or a
+     * word processor may. Returns an empty string otherwise.
+     */
     private static String invisibleCharacter(String yaml) {
         Matcher space = Pattern.compile("[\\p{Cf}\\p{Z}&&[^ ]]").matcher(yaml);
         return space.find()

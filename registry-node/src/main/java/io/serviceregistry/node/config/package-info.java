@@ -1,6 +1,6 @@
 /**
- * What an operator sets: one record for each component, valid once it exists, read from a file and the environment. Every
- * key and its default are named once, in {@code ConfigKeys}; the cluster-config directory explains them.
+ * Loads the configuration of a node from a YAML file and environment variables. Each component has one record, which is validated on
+ * construction. {@code ConfigKeys} lists every key with its default, and cluster-config/node.yaml documents them.
  */
 @NullMarked
 package io.serviceregistry.node.config;

@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The address book in a data directory, {@code addresses.properties}. */
+/** Stores the addresses of the cluster's nodes in {@code addresses.properties} in the data directory. */
 public final class AddressFile implements AddressStore {
     private static final Logger LOG = LoggerFactory.getLogger(AddressFile.class);
     private static final String NAME = "addresses.properties";
@@ -26,9 +26,9 @@ public final class AddressFile implements AddressStore {
     private final Executor writer;
 
     /**
-     * Reads the book.
+     * Reads the stored addresses.
      *
-     * @param writer runs one task at a time, which may block on the disk
+     * @param writer a serial executor that may block on disk I/O
      */
     AddressFile(Path directory, Executor writer, Repairs repairs) throws IOException {
         this.file = new RedundantFile(directory.resolve(NAME), "Where the nodes said that they are. Do not edit.");

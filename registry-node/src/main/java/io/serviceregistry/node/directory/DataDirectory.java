@@ -23,10 +23,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's directory: its lock, the record of whom it belongs to, and below it the log and the snapshots.
+ * The data directory of a node, with its lock file, its identity file, and the Raft log and snapshots.
  *
- * <p>The record is written once. A node never starts on the directory of another node or cluster: its votes and entries
- * would be lies.
+ * <p>The identity file is written once. A node never starts on the directory of another node or cluster, because it would present that
+ * node's votes and log entries as its own.
  */
 public final class DataDirectory implements AutoCloseable {
     private static final String FORMAT = "1";
@@ -34,13 +34,16 @@ public final class DataDirectory implements AutoCloseable {
     private static final Pattern OWN_FILE =
             Pattern.compile("log\\.created|raft(\\..*)?|damaged|(node|membership|addresses)\\.properties(\\..*)?");
 
-    /** There from the first step of a restore to its last. */
+    /** A marker file that exists for the whole duration of a restore. */
     private static final String UNFINISHED = "restore.unfinished";
 
-    /** Holds the former data while a {@link Recovery} moves it. */
+    /** The subdirectory that contains the previous data while a {@link Recovery} is moving it aside. */
     static final String MOVING_ASIDE = "before-recovery.unfinished";
 
-    /** Outside of {@code raft*}: without it, a node that lost those files would vote as if it were at its first start. */
+    /**
+     * A marker file that records that a Raft log was created. It is outside {@code raft*}, so that a node that lost those files does not
+     * vote as if it were starting for the first time.
+     */
     private static final String LOG_CREATED = "log.created";
 
     private final Path root;
@@ -54,15 +57,15 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Takes the directory for a node, making it first when it is not there.
+     * Locks the data directory for a node, and creates it if it does not exist.
      *
-     * @throws StartException when it cannot be written, is in use, or belongs to another node or cluster
+     * @throws StartException if the directory is not writable, is in use, or belongs to another node or cluster
      */
     public static DataDirectory open(Path root, String clusterId, String nodeId) throws StartException {
         return open(root, clusterId, nodeId, DataDirectory::requireWhole);
     }
 
-    /** What is to be seen to before the directory is anybody's. */
+    /** A step that runs after the data directory is locked, and before its identity file is checked or written. */
     interface Preparation {
         void accept(Path root) throws IOException, StartException;
     }
@@ -80,7 +83,7 @@ public final class DataDirectory implements AutoCloseable {
             Repairs repairs = new Repairs(root.toAbsolutePath());
             claim(root.toAbsolutePath(), clusterId, nodeId, repairs);
             content(root).stream().filter(DataDirectory::isData).forEach(OwnerOnly::restrictTree);
-            return new DataDirectory(root.toAbsolutePath(), channel, repairs); // Ratis makes no sense of another
+            return new DataDirectory(root.toAbsolutePath(), channel, repairs); // Ratis needs an absolute path
         } catch (IOException e) {
             closeQuietly(channel);
             throw refused(root, "cannot be written: " + e);
@@ -112,7 +115,7 @@ public final class DataDirectory implements AutoCloseable {
                 && Files.notExists(root.resolve(MOVING_ASIDE));
     }
 
-    /** Rejects the directory of another node or cluster. An unreadable record of the owner is no reason. */
+    /** Rejects the data directory of another node or cluster. An unreadable identity file is tolerated. */
     static void requireNoOtherOwner(Path root, String clusterId, String nodeId) throws StartException {
         Properties owner = NodeProperties.find(root).orElse(null);
         if (owner != null) {
@@ -121,7 +124,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Keeps a node from starting until the result is closed, without writing to the directory. */
+    /** Takes a shared lock, which prevents a node from starting until the result is closed. Does not write to the directory. */
     static Closeable lockToRead(Path root) throws IOException, StartException {
         if (Files.notExists(root.resolve("lock"))) {
             return () -> {};
@@ -134,7 +137,7 @@ public final class DataDirectory implements AutoCloseable {
         return channel;
     }
 
-    /** Returns the files and directories that a node writes. An operator may keep others beside them. */
+    /** Returns the files and subdirectories that the node itself writes. Operators may store other files in the data directory. */
     static List<Path> ownFiles(Path root) throws IOException {
         return content(root).stream()
                 .filter(file ->
@@ -142,7 +145,7 @@ public final class DataDirectory implements AutoCloseable {
                 .toList();
     }
 
-    /** No node starts on the directory from now on until {@link #restored}. */
+    /** Writes a marker file that prevents a node from starting on the directory until {@link #restored} is called. */
     static void markUnfinished(Path root) throws IOException {
         Files.write(root.resolve(UNFINISHED), new byte[0]);
         force(root);
@@ -155,11 +158,11 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Requires an empty directory, or empties one that a restore has left unfinished. */
+    /** Requires an empty directory, or clears one that an interrupted restore left behind. */
     static void beginRestore(Path root) throws IOException, StartException {
         Path mark = root.resolve(UNFINISHED);
         if (Files.notExists(mark)) {
-            // A restore that was killed while it wrote the mark has left only this file.
+            // A restore that was killed while writing its marker leaves only this temporary file.
             Files.deleteIfExists(root.resolve(UNFINISHED + ".tmp"));
             List<String> found = content(root).stream()
                     .map(file -> String.valueOf(file.getFileName()))
@@ -177,7 +180,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** All that counts: the lock is ours, and file systems put a directory of their own at their roots. */
+    /** Lists the directory, ignoring the lock file and the file system's {@code lost+found}. */
     private static List<Path> content(Path root) throws IOException {
         try (Stream<Path> files = Files.list(root)) {
             return files.filter(file -> !List.of("lock", "lost+found").contains(String.valueOf(file.getFileName())))
@@ -186,7 +189,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** An operator may keep other things here. */
+    /** Returns true for the Raft directory and for properties files. Operators may store other files in the data directory. */
     private static boolean isData(Path file) {
         return file.endsWith("raft") || file.toString().endsWith(".properties");
     }
@@ -199,7 +202,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** The restore is whole, and on the disk: a node may start on it. */
+    /** Marks a restore as complete, so that a node may start on the directory. The restored state must already be durable. */
     void restored(String fingerprint) throws IOException {
         MembershipFile.writeRestored(root, fingerprint);
         Files.delete(root.resolve(UNFINISHED));
@@ -210,7 +213,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             return channel.tryLock(0, Long.MAX_VALUE, shared);
         } catch (OverlappingFileLockException e) {
-            return null; // held by another node in this very process
+            return null; // locked by another node in the same process
         }
     }
 
@@ -263,15 +266,15 @@ public final class DataDirectory implements AutoCloseable {
             try {
                 channel.close();
             } catch (IOException e) {
-                return; // the start has failed already, for a better reason
+                return; // startup has already failed with a more relevant error
             }
         }
     }
 
     /**
-     * What the directory says of the node's part in the cluster.
+     * Opens the file that stores this node's membership state.
      *
-     * @throws StartException when that cannot be read or written
+     * @throws StartException if the file cannot be read or written
      */
     public MembershipFile membership() throws StartException {
         try {
@@ -281,7 +284,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Where the nodes are, as far as the directory knows; written by {@code writer}. */
+    /** Opens the file that stores the addresses of the cluster's nodes. Writes to it run on {@code writer}. */
     public AddressFile addresses(Executor writer) throws StartException {
         try {
             return new AddressFile(root, writer, repairs);
@@ -290,7 +293,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns what was repaired in the files outside {@link #raft}. */
+    /** Returns the record of repairs to the files outside {@link #raft}. */
     public Repairs repairs() {
         return repairs;
     }
@@ -303,12 +306,12 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Where the log and the snapshots are. */
+    /** Returns the directory of the Raft log and the snapshots. */
     public Path raft() {
         return root.resolve("raft");
     }
 
-    /** Gives the directory free. */
+    /** Releases the lock on the data directory. */
     @Override
     public void close() throws IOException {
         lockChannel.close();

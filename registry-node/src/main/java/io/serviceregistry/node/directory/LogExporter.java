@@ -12,16 +12,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Writes the log of a node that does not run into a file, for checks and for people. The node's directory stays as it is. */
+/** Exports the Raft log of a stopped node to a file, for verification tools and for inspection. Does not change the node's data. */
 public final class LogExporter {
     private LogExporter() {}
 
     /**
-     * Exports.
+     * Exports the log, and returns a one-line summary.
      *
-     * @param file in place of what it held
-     * @return what was done, in words
-     * @throws StartException when the node has no log, runs, or its log is damaged; or the file cannot be written
+     * @param file the output file, which is overwritten
+     * @throws StartException if the node is running, its log is missing or damaged, or the file cannot be written
      */
     public static String export(NodeConfig config, Path file) throws StartException {
         Path dataDir = config.node().dataDir();
@@ -37,7 +36,7 @@ public final class LogExporter {
                 return "exported " + entries + " entries of node " + nodeId + " to " + file;
             }
         } catch (UncheckedIOException e) {
-            throw unwritable(file, e); // reading throws none of these
+            throw unwritable(file, e); // only writing throws UncheckedIOException
         } catch (IOException | RuntimeException e) {
             throw StartFailures.explain(config, e);
         }

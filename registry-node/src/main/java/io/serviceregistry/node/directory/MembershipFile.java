@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 
-/** The record in a data directory, {@code membership.properties}. */
+/** Stores this node's membership state in {@code membership.properties} in the data directory. */
 public final class MembershipFile implements MembershipStore {
     private static final String RESTORED = "restored";
     private static final String REPLACING = "replacing";
@@ -30,7 +30,7 @@ public final class MembershipFile implements MembershipStore {
         this.current = current;
     }
 
-    /** Reads the record, or makes one: of a new node, or of one that an earlier version has given a log. */
+    /** Reads the membership file, or creates it for a new node or for one whose log was written by an earlier release. */
     public static MembershipFile open(Path directory, boolean hasLog, Repairs repairs) throws IOException {
         RedundantFile file = in(directory);
         Optional<Properties> found = file.recover(repairs);
@@ -43,7 +43,7 @@ public final class MembershipFile implements MembershipStore {
         return made;
     }
 
-    /** Makes the record of a directory that was restored to a state of this fingerprint. */
+    /** Writes the membership file of a directory that was restored from a backup, with the fingerprint of the restored state. */
     static void writeRestored(Path directory, String fingerprint) throws IOException {
         MembershipRecord restored = MembershipRecord.restored(newIncarnation(), fingerprint);
         new MembershipFile(in(directory), restored).write(restored);

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps files from other users, where the file system has such rights. Ratis makes its files by the umask, which Java cannot set: the
- * start script and the unit do, and the data directory itself is closed in any case.
+ * Restricts file permissions to the owner, on file systems with POSIX permissions. Ratis creates its files according to the umask, which
+ * Java cannot set. The start script and the systemd unit set it, and the data directory itself is always restricted.
  */
 final class OwnerOnly {
     private static final Logger LOG = LoggerFactory.getLogger(OwnerOnly.class);
@@ -22,7 +22,7 @@ final class OwnerOnly {
 
     private OwnerOnly() {}
 
-    /** Of a directory or a file; a device or a pipe stays as it is. */
+    /** Restricts a directory or a regular file to its owner. Devices and pipes are left unchanged. */
     static void restrict(Path path) throws IOException {
         if (hasRights(path) && (Files.isDirectory(path) || Files.isRegularFile(path))) {
             Files.setPosixFilePermissions(
@@ -30,7 +30,10 @@ final class OwnerOnly {
         }
     }
 
-    /** Of all that is there, without following links. A file of another user is no reason not to start. */
+    /**
+     * Restricts a directory tree to its owner, without following links. Only logs failures: a file of another user must not prevent
+     * startup.
+     */
     static void restrictTree(Path tree) {
         try (Stream<Path> paths = Files.walk(tree)) {
             for (Path path : paths.filter(each -> !Files.isSymbolicLink(each)).toList()) {
@@ -41,7 +44,7 @@ final class OwnerOnly {
         }
     }
 
-    /** Writes in place of what the file held. A new one is never open to others, not for a moment. */
+    /** Opens a file for overwriting. A new file is created with owner-only permissions, so other users can never read it. */
     static OutputStream write(Path file) throws IOException {
         if (hasRights(file) && Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE)));

@@ -16,10 +16,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a cluster that has lost its majority by a new one with the same configuration and certificates. It differs from {@link
- * Restore} in two ways: the new cluster id is derived from the backup and kept in the data directory, and the former data is moved aside.
+ * Replaces a cluster that has lost its majority with a new one that has the same configuration and certificates. It differs from
+ * {@link Restore} in two ways: the new cluster id is derived from the backup and stored in the data directory, and the previous data is
+ * moved aside.
  *
- * <p>It deletes nothing, and may be repeated after an interruption or after it has succeeded.
+ * <p>A recovery deletes nothing, and may be repeated after an interruption or after it has succeeded.
  */
 public final class Recovery {
     private @Nullable Path aside;
@@ -44,7 +45,7 @@ public final class Recovery {
                     "the backup is of cluster " + backup.clusterId() + ", but cluster.id is " + cluster.configuredId()
                             + " (expected: a backup of this cluster; to copy another cluster, restore its backup)");
         }
-        // Equal for equal backups, on every machine.
+        // The same backup yields the same cluster id on every machine.
         String newId = cluster.recoveredId(Objects.hash(
                 backup.clusterId(), backup.image().logIndex(), backup.image().digest()));
         Path dataDir = config.node().dataDir();
@@ -60,7 +61,10 @@ public final class Recovery {
         return recovery.aside == null ? summary : "moved the former data to " + recovery.aside + "; " + summary;
     }
 
-    /** The directory may be a mount point, so the files move into a subdirectory. No node starts between the first and last step. */
+    /**
+     * Moves the previous data into a subdirectory, because the data directory may be a mount point. Marker files prevent a node from
+     * starting in between.
+     */
     private void moveAside(Path root) throws IOException {
         Path moving = Files.createDirectories(root.resolve(DataDirectory.MOVING_ASIDE));
         DataDirectory.force(root);
@@ -82,7 +86,7 @@ public final class Recovery {
         DataDirectory.force(root);
     }
 
-    /** Assigns a directory without a log to the recovered cluster that its node has found at the configured addresses. */
+    /** Assigns a data directory without a log to the recovered cluster that its node has discovered at the configured addresses. */
     public static void adopt(NodeConfig config, String recoveredId) throws StartException {
         Path dataDir = config.node().dataDir();
         try {

@@ -18,21 +18,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Makes the data directory of a node that is to found a cluster with the state of a backup, before its first start. Every other
- * member must be given the same backup.
+ * Initializes a data directory from a backup, so that its node bootstraps a new cluster with that state. Every member must be restored from
+ * the same backup before its first start.
  *
- * <p>A restore that is cut off leaves a directory that no node starts on, and that can be restored to again.
+ * <p>After an interrupted restore, no node starts on the directory, and the restore can be repeated.
  */
 public final class Restore {
     private Restore() {}
 
     /**
-     * Restores.
+     * Restores a backup into the data directory, and returns a one-line summary.
      *
-     * @param beside whether the cluster that the backup is of may go on meanwhile; otherwise it is looked for
-     * @param steps hears what is done now, in words
-     * @return what was done, in words
-     * @throws StartException when it cannot be; unless the disk failed, nothing has changed
+     * @param beside whether to skip the check that the cluster of the backup is stopped
+     * @param steps receives progress messages
+     * @throws StartException if the restore fails; nothing has changed unless the cause is a disk error
      */
     public static String of(NodeConfig config, Path file, boolean beside, Consumer<String> steps)
             throws StartException {
@@ -52,7 +51,7 @@ public final class Restore {
         return write(config, clusterId, backup, DataDirectory::beginRestore, steps);
     }
 
-    /** Writes the first state of a new cluster. {@code clear} must leave the directory marked as unfinished and without a log. */
+    /** Writes the initial state of a new cluster. {@code clear} must leave the directory marked as unfinished and without a log. */
     static String write(
             NodeConfig config, String clusterId, Backup backup, DataDirectory.Preparation clear, Consumer<String> steps)
             throws StartException {

@@ -23,7 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Turns the data directory of a stopped node into an ordinary backup. Only reads the directory, which may be a read-only mount. */
+/** Converts the data directory of a stopped node into an ordinary backup. Only reads the directory, which may be a read-only mount. */
 public final class Salvage {
     private final LogSalvage.Result result;
     private final BackupOrigin origin;
@@ -34,12 +34,12 @@ public final class Salvage {
     }
 
     /**
-     * Reads the directory.
+     * Reads the state from the node's data directory.
      *
-     * @param version of this program, for the header of the backup
-     * @throws StartException if the node is running, or the directory yields no state
+     * @param version the version of this program, for the backup header
+     * @throws StartException if the node is running, or no state can be read from the directory
      */
-    @SuppressWarnings("try") // the lock is only held
+    @SuppressWarnings("try") // the lock is held but never referenced
     public static Salvage of(NodeConfig config, String version) throws StartException {
         Path dataDir = config.node().dataDir();
         String prefix = "node.data-dir: " + dataDir + " cannot be salvaged: ";
@@ -67,7 +67,7 @@ public final class Salvage {
                         config.cluster().id(), config.node().id(), version, new SystemClock().wallMillis(), peers));
     }
 
-    /** Writes the backup to a new file, which is complete and durable on return, or absent. */
+    /** Writes the backup to a new file. The file is either complete and durable, or absent. */
     public void writeTo(Path file) throws StartException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new StartException(ExitCode.USAGE, file + " exists (expected: the name of a new file)");
@@ -92,7 +92,7 @@ public final class Salvage {
         }
     }
 
-    /** Writes the backup to a stream, which stays open. */
+    /** Writes the backup to a stream, without closing the stream. */
     public void writeTo(OutputStream out) throws StartException {
         try {
             write(out);
@@ -105,7 +105,7 @@ public final class Salvage {
         BackupFile.write(new CatalogView(result.image()), origin, new BufferedOutputStream(out));
     }
 
-    /** Returns what the backup holds and what it may lack, one line each. The last line is the summary. */
+    /** Returns report lines on the contents of the backup and on writes that may be missing. The last line is the summary. */
     public List<String> report() {
         StateImage image = result.image();
         long last = image.logIndex();

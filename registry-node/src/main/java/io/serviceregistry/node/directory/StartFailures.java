@@ -8,11 +8,11 @@ import io.serviceregistry.node.raft.DamagedLogException;
 import io.serviceregistry.node.replication.NewerLevelException;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what the libraries throw at start into one line that says what to do. */
+/** Converts exceptions thrown during startup into one-line, actionable error messages. */
 public final class StartFailures {
     private StartFailures() {}
 
-    /** Why a node did not start, for its operator. */
+    /** Returns an exception with the exit code and the operator-facing message for a startup failure. */
     public static StartException explain(NodeConfig config, Throwable failure) {
         if (isPortInUse(failure)) {
             return new StartException(
@@ -56,7 +56,7 @@ public final class StartFailures {
                 + " --config FILE --salvage BACKUP";
     }
 
-    /** Known by its words only: the native transport throws a class of its own. */
+    /** Detects a busy port by the message text, because the native transport throws its own exception class. */
     private static boolean isPortInUse(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (String.valueOf(cause.getMessage()).contains("Address already in use")) {

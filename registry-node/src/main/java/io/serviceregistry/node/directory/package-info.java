@@ -1,6 +1,6 @@
 /**
- * The data directory of a node: whom it belongs to, what part that node has in a cluster, and where the others are. And what is done to it
- * while no node runs: it is made from a backup, and its log is exported.
+ * The data directory of a node: its identity, its membership state and the addresses of the other nodes. Also contains the offline
+ * operations on it: restore, recovery, salvage and log export.
  */
 @NullMarked
 package io.serviceregistry.node.directory;

@@ -1,15 +1,15 @@
 package io.serviceregistry.node.disk;
 
 /**
- * How long the oldest work that was begun has not been done, seen by looking now and then at two counters. Never too much: the
- * age of a piece counts from the look that saw it first. One thread.
+ * Estimates the age of the oldest unfinished operation by polling two counters, of started and of completed operations. Never
+ * overestimates, since the age counts from the poll that first observed the operation. Not thread-safe.
  */
 final class Backlog {
     private boolean waiting;
     private long awaited;
     private long sinceNanos;
 
-    /** A look: so much is begun, of which so much is done. What was begun may be given up again: then {@code begun} falls. */
+    /** Records one poll of the counters of started and completed operations. {@code begun} decreases if operations are abandoned. */
     void observe(long nowNanos, long begun, long done) {
         boolean stillWaits = waiting && done < awaited && awaited <= begun;
         if (!stillWaits) {
@@ -19,12 +19,12 @@ final class Backlog {
         }
     }
 
-    /** How long {@link #awaited} has waited by now; 0 when nothing waits. */
+    /** Returns how long operation {@link #awaited} has been pending, or 0 if no operation is pending. */
     long ageNanos(long nowNanos) {
         return waiting ? nowNanos - sinceNanos : 0;
     }
 
-    /** What {@code begun} was when the oldest work was seen first. */
+    /** Returns the counter of started operations at the poll that first observed the oldest pending one. */
     long awaited() {
         return awaited;
     }

@@ -1,14 +1,14 @@
 package io.serviceregistry.node.disk;
 
 /**
- * How far a node's disk has come, as counted by those who write to it. What was begun and is not done yet waits for the disk.
+ * Counters of the started and completed disk writes of a node. The difference is the number of writes that await fsync.
  *
- * @param logAppended the index of the last entry given to the log; lower than before when entries were cut off
- * @param logFlushed the index up to which the log is on the disk
- * @param votesBegun how often term and vote were to be written
- * @param votesWritten how often they are on the disk
+ * @param logAppended the index of the last entry appended to the log; decreases if the log is truncated
+ * @param logFlushed the index up to which the log is durable
+ * @param votesBegun the number of started writes of the Raft term and vote
+ * @param votesWritten the number of completed writes of the Raft term and vote
  */
 public record DiskProgress(long logAppended, long logFlushed, long votesBegun, long votesWritten) {
-    /** Nothing was given to it. */
+    /** The counters before any write. */
     public static final DiskProgress NONE = new DiskProgress(0, 0, 0, 0);
 }

@@ -16,34 +16,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees when this node's disk is slow or stuck, and acts on it.
+ * Detects a slow or stuck disk on this node, and then transfers leadership or stops the node.
  *
  * <pre>
- * well  to slow   something has waited for the disk for {@code slowAfter}
- * slow  to well   nothing has waited that long for {@link #WELL_AFTER}
- * any   to failed something has waited for {@code failedAfter}: the node ends
+ * healthy to slow     a write has been pending for {@code slowAfter}
+ * slow    to healthy  no write has been pending that long for {@link #WELL_AFTER}
+ * any     to failed   a write has been pending for {@code failedAfter}: the node exits
  * </pre>
  *
- * <p><b>A leader hands leadership over</b> when an entry has waited for its own disk for {@code slowAfter} and so many followers have
- * had it on their disks by then that they are a majority by themselves: then entries are committed without this disk, and only the
- * lead still rests on it. It goes to the one that is furthest. Where a majority needs this disk, because others are as slow or down,
- * the leader stays: somebody must lead, moving would not help, and a new term costs every disk more. A slow node may still be
- * elected, since it may be the only one whose log reaches far enough; it hands over again as soon as that helps.
+ * <p><b>A leader transfers leadership</b> if an entry has been pending on its own disk for {@code slowAfter}, and the followers that have
+ * persisted the entry by then form a majority on their own. Entries are then committed without this disk. The target is the follower with
+ * the highest acknowledged index. If the majority needs this disk, because other nodes are as slow or down, the leader stays: a transfer
+ * would not help, and a new term adds writes on every disk. A slow node may still be elected, since it may be the only one with a
+ * sufficiently up-to-date log; it transfers leadership again as soon as that helps.
  *
- * <p><b>Its time</b> is that of its own ticks: what a tick is late counts for two ticks at most. A process that was stopped, or got
- * no CPU, has not seen its disk be slow.
+ * <p><b>Time is measured in ticks:</b> a delayed tick counts as two ticks at most, so that a process pause or CPU starvation is not
+ * mistaken for a slow disk.
  *
- * <p>{@link #tick} belongs to one thread and does not block. Whatever may block with the disk is done by another, and a look
- * from which that thread does not return counts as stuck as well. The rest is thread-safe.
+ * <p>{@link #tick} must be called by one thread, and does not block. Calls that may block on the disk run on another thread, and a poll
+ * that does not return also counts as a stuck disk. The other methods are thread-safe.
  */
 public final class DiskWatch {
-    /** Between two ticks. */
+    /** The interval between two calls of {@link #tick}. */
     public static final Duration TICK = Duration.ofMillis(100);
 
-    /** A disk that stutters is not well between two hiccups. */
+    /** Time without a slow write after which the disk counts as healthy again, so that intermittent stalls do not make the state flap. */
     static final Duration WELL_AFTER = Duration.ofSeconds(10);
 
-    /** During an attempt the leader takes no writes: one that has failed is not repeated at once. */
+    /** Minimum interval between attempts to transfer leadership, since the leader accepts no writes during an attempt. */
     static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -72,11 +72,11 @@ public final class DiskWatch {
     private long nextAttemptNanos;
 
     /**
-     * Watches from the first tick on.
+     * Creates a disk monitor, which starts measuring at the first tick.
      *
-     * @param slowAfter what has waited so long makes the disk slow
-     * @param failedAfter what has waited so long ends the node
-     * @param mayBlock runs one task at a time, on a thread that nobody else needs
+     * @param slowAfter the time after which a pending write marks the disk as slow
+     * @param failedAfter the time after which a pending write makes the node exit
+     * @param mayBlock a serial executor with a dedicated thread, which may block on disk I/O
      */
     public DiskWatch(
             NodeDisk disk,
@@ -94,7 +94,7 @@ public final class DiskWatch {
         this.readAtNanos = clock.monotonicNanos();
     }
 
-    /** Looks at the disk and acts; to be called every {@link #TICK}. */
+    /** Polls the progress of the disk, and reacts if it is slow or stuck. Must be called every {@link #TICK}. */
     public void tick() {
         if (stopped) {
             return;
@@ -118,7 +118,7 @@ public final class DiskWatch {
 
     private void look() {
         if (looksDone.get() < looksBegun) {
-            return; // the last look has not returned
+            return; // the previous poll has not returned
         }
         looksBegun++;
         mayBlock.execute(() -> {
@@ -164,7 +164,7 @@ public final class DiskWatch {
         }
         int voters = acknowledged.size() + 1;
         if (ahead.size() <= voters / 2) {
-            return; // nothing is committed without this disk
+            return; // the majority needs this disk to commit
         }
         Optional<String> best = acknowledged.entrySet().stream()
                 .filter(follower -> ahead.contains(follower.getKey()))
@@ -209,12 +209,12 @@ public final class DiskWatch {
                 null);
     }
 
-    /** For how long the disk has been slow; empty when it is not. */
+    /** Returns how long the disk has been slow, or empty if it is healthy. */
     public OptionalLong slowMillis() {
         return slow ? OptionalLong.of(millis(nowNanos - slowSinceNanos)) : OptionalLong.empty();
     }
 
-    /** Looks no more: from now on the log may close. */
+    /** Stops monitoring the disk, so that the Raft log may be closed. */
     public void stop() {
         stopped = true;
     }

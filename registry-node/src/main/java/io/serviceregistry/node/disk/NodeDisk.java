@@ -3,25 +3,24 @@ package io.serviceregistry.node.disk;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** What {@link DiskWatch} knows of a node's disk, and what it can do about it. Thread-safe. */
+/** The Raft operations that {@link DiskWatch} needs to observe a node's disk and to transfer leadership. Thread-safe. */
 public interface NodeDisk {
     /**
-     * How far it has come. May block for as long as the disk does.
+     * Returns the counters of started and completed disk writes. May block for as long as the disk does.
      *
-     * @throws IllegalStateException when the log is not open
+     * @throws IllegalStateException if the log is not open
      */
     DiskProgress progress();
 
     /**
-     * On the leader, the index up to which each follower has said that the log is on its disk; empty on any other node. Does
-     * not block.
+     * Returns the log index that each follower has acknowledged as durable, or an empty map if this node is not the leader. Does not block.
      */
     Map<String, Long> acknowledged();
 
     /**
-     * Hands leadership to a follower. May block for as long as the disk does.
+     * Transfers leadership to a follower. May block for as long as the disk does.
      *
-     * @return completes when it leads, or exceptionally when it does not within a bound
+     * @return a future that completes when the follower is the leader, or exceptionally after a timeout
      */
     CompletableFuture<Void> handOver(String follower);
 }

@@ -1,6 +1,6 @@
 /**
- * Watches the disk of this node: how long what was given to it has waited, whether it is slow, when another node should lead
- * because of that, and when it is given up. Decides; what it decides on comes through a port.
+ * Monitors the latency of this node's disk writes, and decides when to transfer leadership away from a slow disk and when to stop the node.
+ * The Raft adapter supplies the measurements through an interface.
  */
 @NullMarked
 package io.serviceregistry.node.disk;

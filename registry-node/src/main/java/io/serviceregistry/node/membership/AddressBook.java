@@ -8,24 +8,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Where the nodes of the cluster are, as far as this node has heard. Each node says where itself is, under a generation that it
- * raises whenever it has moved; nodes tell one another all that they know, and believe the highest generation. So every node
- * gets to know where all are from any one that it can reach, also when nobody is left where the log has them.
+ * The addresses of the cluster's nodes, learned by gossip. Each node announces its own addresses with a generation number, which it
+ * increments whenever they change. Nodes exchange all their entries, and the highest generation wins. A node can therefore learn all
+ * addresses from any node that it reaches, even if all addresses in the Raft log are outdated.
  *
- * <p>A node that hears of itself what is not so, under its own generation or a later one, raises its generation above it: it
- * may have lost its directory, and with it the count.
+ * <p>If a node receives wrong addresses for itself with its own generation or a higher one, it raises its generation above that: it may
+ * have lost its data directory, and with it the counter.
  *
  * <p>Thread-safe.
  */
 public final class AddressBook {
-    /** Of members of now and of former ones: many times more than a cluster has. */
+    /** Maximum number of entries, for current and former members; many times the size of a cluster. */
     static final int MAX_ENTRIES = 64;
 
     private final String self;
     private final AddressStore store;
     private volatile SortedMap<String, AddressEntry> entries;
 
-    /** The book of a node, as it was kept. */
+    /** Creates the address book of a node, with the entries loaded from the store. */
     public AddressBook(String self, AddressStore store) {
         this.self = self;
         this.store = store;
@@ -34,17 +34,17 @@ public final class AddressBook {
         this.entries = Collections.unmodifiableSortedMap(kept);
     }
 
-    /** All that is known, by node. The same map for as long as nothing changes. */
+    /** Returns all entries by node id. Returns the same map instance until an entry changes. */
     public SortedMap<String, AddressEntry> entries() {
         return entries;
     }
 
-    /** Where a node is, if anybody has said so. */
+    /** Returns the addresses of a node, or empty if none were announced. */
     public Optional<NodeAddresses> find(String nodeId) {
         return Optional.ofNullable(entries.get(nodeId)).map(AddressEntry::addresses);
     }
 
-    /** Says where a node is from now on, whatever was said before: of this node, or of one that an operator adds. */
+    /** Sets the addresses of this node, or of a node that an operator adds, superseding all earlier entries for it. */
     public synchronized void say(String nodeId, NodeAddresses addresses) {
         AddressEntry former = entries.get(nodeId);
         if (former == null || !former.addresses().equals(addresses)) {
@@ -52,7 +52,7 @@ public final class AddressBook {
         }
     }
 
-    /** Takes over what another node knows better; true when anything was news. */
+    /** Merges the entries received from another node, and returns true if any entry changed. */
     public synchronized boolean hear(Collection<AddressEntry> heard) {
         SortedMap<String, AddressEntry> before = entries;
         heard.forEach(entry -> better(entry).ifPresent(this::put));
@@ -70,7 +70,7 @@ public final class AddressBook {
         return heard.isNewerThan(known) ? Optional.of(heard) : Optional.empty();
     }
 
-    /** When others have heard of this node what is not so, or it has forgotten how often it has moved. */
+    /** Returns this node's entry with a corrected generation if a received entry has wrong addresses for it, or a higher generation. */
     private static Optional<AddressEntry> answer(AddressEntry own, AddressEntry heard) {
         if (heard.generation() < own.generation() || heard.equals(own)) {
             return Optional.empty();

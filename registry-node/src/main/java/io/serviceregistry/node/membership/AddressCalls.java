@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to nodes that are told where all are, at addresses where there may be one. Thread-safe, never blocks. */
+/** Exchanges address book entries with other nodes, which are identified only by address. Thread-safe and non-blocking. */
 public interface AddressCalls extends AutoCloseable {
-    /** Forgets all other addresses than these. */
+    /** Closes the connections to all addresses except the given ones. */
     void keep(Set<Address> addresses);
 
     /**
-     * Tells whoever is at an address.
+     * Sends entries to the node at an address, regardless of its node id.
      *
-     * @return what that node knows; fails when nobody of this cluster answers in time
+     * @return the entries of that node; completes exceptionally if no node of this cluster responds in time
      */
     CompletableFuture<List<AddressEntry>> exchange(Address address, Collection<AddressEntry> entries, Duration timeout);
 

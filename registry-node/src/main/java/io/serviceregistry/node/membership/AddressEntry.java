@@ -4,15 +4,15 @@ import io.serviceregistry.node.config.NodeAddresses;
 import java.util.Comparator;
 
 /**
- * Where a node was said to be.
+ * The announced addresses of a node.
  *
- * @param generation from 1; what is said later of a node is of a higher one
+ * @param generation the version of the entry, starting at 1; a later announcement for the same node has a higher one
  */
 public record AddressEntry(String nodeId, long generation, NodeAddresses addresses) {
     private static final Comparator<AddressEntry> BY_AGE =
             Comparator.comparingLong(AddressEntry::generation).thenComparing(AddressEntry::addresses);
 
-    /** Whether this is to be believed rather than the other; of two of one generation everybody believes the same. */
+    /** Returns true if this entry supersedes the other. All nodes break a tie between equal generations in the same way. */
     boolean isNewerThan(AddressEntry other) {
         return BY_AGE.compare(this, other) > 0;
     }

@@ -15,16 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the others where this node is, and hears where all are. Asks everywhere where a member may be: where it said it is, where
- * the log has it, and where this node's configuration has it, which is the newest when all have moved at once.
+ * Exchanges node addresses with the other members in periodic rounds. Contacts every address at which a member may be: the one that it
+ * announced, the one in the Raft log, and the one in this node's configuration, which is the most recent if all nodes have moved at once.
  *
- * <p>{@link #run} is called by one thread; the rest is thread-safe.
+ * <p>{@link #run} must be called by one thread; the other methods are thread-safe.
  */
 public final class AddressExchange implements Runnable, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AddressExchange.class);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
 
-    /** An address that has received the current entries is called only once in so many rounds. A node that moves calls by itself. */
+    /** Number of rounds after which unchanged entries are sent to an address again. A node that moves announces that itself. */
     static final int ROUNDS_WITHOUT_NEWS = 10;
 
     private record Delivery(Map<String, AddressEntry> entries, long round) {}
@@ -38,10 +38,10 @@ public final class AddressExchange implements Runnable, AutoCloseable {
     private long round;
 
     /**
-     * Of a node.
+     * Creates the address gossip of a node.
      *
-     * @param sources where members may be
-     * @param moved run when anything was news
+     * @param sources the member lists whose addresses are contacted
+     * @param moved runs after received entries have changed the address book
      */
     public AddressExchange(
             String nodeId, List<Cluster> sources, AddressBook book, AddressCalls others, Runnable moved) {
@@ -52,7 +52,7 @@ public final class AddressExchange implements Runnable, AutoCloseable {
         this.moved = moved;
     }
 
-    /** Runs one round. Does not block. */
+    /** Runs one gossip round. Does not block. */
     @Override
     public void run() {
         Set<Address> addresses = sources.stream()
@@ -79,7 +79,7 @@ public final class AddressExchange implements Runnable, AutoCloseable {
         }
     }
 
-    /** What this node knows once it has heard what another does. */
+    /** Merges the address entries that another node sent, and returns this node's entries. */
     public Collection<AddressEntry> answer(Collection<AddressEntry> told) {
         hear(told);
         return book.entries().values();

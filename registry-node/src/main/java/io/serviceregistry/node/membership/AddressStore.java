@@ -2,14 +2,14 @@ package io.serviceregistry.node.membership;
 
 import java.util.Collection;
 
-/** Port to where an address book is kept. */
+/** Persistent storage for the address book. */
 public interface AddressStore {
-    /** What was kept last; empty when nothing was. */
+    /** Returns the stored address entries, or an empty collection if there are none. */
     Collection<AddressEntry> load();
 
     /**
-     * Keeps these in place of what was kept; returns before it is done. Losing the last ones does no harm: they are heard of again,
-     * or said again.
+     * Replaces the stored address entries asynchronously. Losing the latest write is harmless, since entries are gossiped or announced
+     * again.
      */
     void keep(Collection<AddressEntry> entries);
 }

@@ -24,10 +24,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Changes who leads and who votes, on the leader.
+ * Transfers leadership, and adds, removes and replaces voting members. Runs on the leader.
  *
- * <p>A change is refused when so few of the voters to be answer that they would be no majority: the cluster would stand still in
- * the middle of it. A leader does not vote itself out: it hands over first.
+ * <p>A change is rejected unless a majority of the new voters responds, because the cluster would otherwise stall in the middle of it. A
+ * leader never removes itself: it transfers leadership first.
  */
 public record ClusterChanges(
         Cluster cluster,
@@ -76,14 +76,14 @@ public record ClusterChanges(
         return introduce(member, "")
                 .thenCompose(guest -> {
                     requireAddable(guest);
-                    // Before the invitation: a deposed leader may not know that this id is a voter again.
+                    // Check the quorum before inviting: a deposed leader may be unaware that this id is a voter again.
                     return requireQuorum(present, voters, 1).thenCompose(able -> invite(member, guest, replacement));
                 })
                 .thenCompose(invited -> {
                     book.say(member.id(), member.addresses());
                     electorate.membersMoved();
                     return electorate.changeVoters(present, voters).exceptionallyCompose(failure -> {
-                        // An earlier attempt may still be sending the state.
+                        // An earlier attempt may still be transferring the state to the node.
                         boolean busy = replacement && cause(failure) instanceof MembershipRefusedException;
                         return CompletableFuture.failedFuture(
                                 busy ? unfinished(member.id(), because(failure)) : failure);
@@ -119,10 +119,10 @@ public record ClusterChanges(
         return requireQuorum(present, voters, 0).thenCompose(able -> electorate.changeVoters(present, voters));
     }
 
-    /** A node as it introduces itself. */
+    /** The membership state and the highest supported feature level of a node that is to be added. */
     record Guest(Standing standing, int supportedLevel) {}
 
-    /** Calls the node at a member's peer address. If it does not respond, the refusal ends with {@code advice}. */
+    /** Queries the node at a member's peer address. If it does not respond, the error message ends with {@code advice}. */
     CompletableFuture<Guest> introduce(Member member, String advice) {
         Introductions node = dialler.to(Map.of(member.id(), member.peer()));
         return node.introduce(member.id(), ANSWER_WITHIN)
@@ -164,10 +164,10 @@ public record ClusterChanges(
     }
 
     /**
-     * Completes if a majority of the present voters and a majority of the next ones respond, as joint consensus needs both. A node at a
-     * later term does not count, so this also confirms that this node still leads.
+     * Completes if a majority of the current voters and a majority of the new voters respond, as joint consensus needs both. A node with a
+     * higher term does not count, so this also confirms that this node is still the leader.
      *
-     * @param joining the number of next voters that are not present ones, and have just responded
+     * @param joining the number of new voters that are not current voters, and have just responded
      */
     CompletableFuture<Void> requireQuorum(List<Member> present, List<Member> next, int joining) {
         long term = consensus.term();

@@ -8,48 +8,45 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides from what others say of themselves whether a node with an empty data directory may take part.
+ * Decides from the other nodes' membership states whether a node with an empty data directory may bootstrap the cluster.
  *
- * <p>Such a node is either one that starts for the first time, or one that has lost its disk, and with it the entries that it has
- * acknowledged and the votes that it has cast: if it voted again, an acknowledged write could be lost. It cannot know by itself
- * which of the two it is. But the founders of a cluster write down the names of one another's data directories before they
- * first vote, so:
+ * <p>Such a node either starts for the first time, or has lost its disk with the entries that it acknowledged and the votes that it cast.
+ * If it voted again after losing its disk, an acknowledged write could be lost. The node cannot distinguish the two cases locally. However,
+ * the bootstrap nodes record each other's data directory ids (incarnations) before they first vote, so:
  *
  * <ul>
- *   <li>a founder that names <em>this</em> directory proves that this node was counted in and, having an empty directory, has never
- *       taken part: it founds as well;
- *   <li>a founder that names another directory for this node, or none, proves that the cluster has been founded without it: it
- *       waits to be added;
- *   <li>whoever was restored from a backup, or was not, founds only with others of whom the same is true, and of the same state;
- *   <li>while there is no founder, a cluster is founded by all who are configured, once all of them have met: with any of
- *       them missing, that one may know of a cluster.
+ *   <li>if a member lists <em>this</em> directory, this node is a bootstrap node and, since its directory is empty, has never voted: it
+ *       bootstraps too;
+ *   <li>if a member lists another directory for this node, or none, the cluster was bootstrapped without it: it waits to be added;
+ *   <li>nodes bootstrap together only if none was restored from a backup, or all were restored to the same state;
+ *   <li>if no node has bootstrapped yet, all configured members must respond first, since a missing one may belong to an existing cluster.
  * </ul>
  *
- * <p>Pure.
+ * <p>Has no side effects.
  */
 public final class Founding {
-    /** Enough of a fingerprint for people to tell it from another. */
+    /** Number of leading digits of a state fingerprint that messages show. */
     private static final int SHOWN = 12;
 
     private Founding() {}
 
-    /** What becomes of the node. */
+    /** The next step for a node with an empty data directory. */
     public sealed interface Decision {}
 
-    /** It founds the cluster with these, itself among them. */
+    /** The node bootstraps the cluster together with the given nodes, which include itself. */
     public record Found(SortedMap<String, String> founders) implements Decision {}
 
-    /** Nothing can be said yet; {@code reason} is for people. */
+    /** The node cannot decide yet whether to bootstrap. {@code reason} is human-readable. */
     public record Wait(String reason) implements Decision {}
 
-    /** The cluster was founded without it; {@code reason} is for people. */
+    /** The cluster was bootstrapped without this data directory, so the node must wait to be added. {@code reason} is human-readable. */
     public record Outsider(String reason) implements Decision {}
 
     /**
-     * Decides.
+     * Returns the next step for a node with an empty data directory.
      *
-     * @param self the node, which is new
-     * @param answers of the others, those that answered
+     * @param self the state of the new node
+     * @param answers the states of the other nodes that responded
      */
     public static Decision decide(Standing self, Collection<Standing> answers) {
         List<Standing> founders = answers.stream()

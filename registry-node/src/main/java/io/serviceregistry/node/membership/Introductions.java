@@ -6,28 +6,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to nodes that are asked who they are. Thread-safe, never blocks; completes exceptionally when a node does not answer in time. */
+/**
+ * Queries the membership state of other nodes, and invites new nodes. Thread-safe and non-blocking. Futures complete exceptionally if a
+ * node does not respond in time.
+ */
 public interface Introductions extends AutoCloseable {
-    /** Whoever can reach nodes at their addresses. */
+    /** Creates membership clients for nodes at known addresses. */
     interface Dialler {
-        /** A way to these nodes, by id. */
+        /** Returns a client for the given peer addresses, keyed by node id. */
         Introductions to(Map<String, Address> nodes);
     }
 
-    /** Asks a node who it is. */
+    /** Returns the identity and membership state of a node. */
     CompletableFuture<Standing> introduce(String nodeId, Duration timeout);
 
-    /** Asks a node who votes; empty unless it leads. */
+    /** Returns the ids of the voters as reported by a node, or an empty list if that node is not the leader. */
     CompletableFuture<List<String>> voters(String nodeId, Duration timeout);
 
-    /** Asks a node for the highest feature level that it understands. */
+    /** Returns the highest feature level that a node supports. */
     CompletableFuture<Integer> supportedLevel(String nodeId, Duration timeout);
 
     /**
-     * Invites a node that is new.
+     * Invites a new node to join the cluster.
      *
-     * @param replacement true if the node's directory replaces a lost one
-     * @return completes when it has accepted, and remembers so
+     * @param replacement true if the node's data directory replaces a lost one
+     * @return a future that completes when the node has accepted and persisted the invitation
      */
     CompletableFuture<Void> invite(
             String nodeId, String incarnation, Map<String, String> founders, boolean replacement, Duration timeout);

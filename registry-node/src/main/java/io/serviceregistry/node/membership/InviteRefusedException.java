@@ -1,6 +1,6 @@
 package io.serviceregistry.node.membership;
 
-/** The node cannot be invited as it is; the message says why, for people. Nothing has changed. */
+/** Thrown if a node cannot accept an invitation to join the cluster. Its state is unchanged, and the message gives the reason. */
 public final class InviteRefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -5,13 +5,16 @@ import io.serviceregistry.node.config.Member;
 import java.util.List;
 import java.util.Map;
 
-/** The members where they are now: wherever they were said to be last, else where they were. Thread-safe, does not block. */
+/**
+ * A view of the cluster members with their latest addresses from the address book. A member without an entry keeps its original addresses.
+ * Thread-safe and non-blocking.
+ */
 public final class LocatedMembers implements Cluster {
     private final Cluster before;
     private final AddressBook book;
     private volatile Known known;
 
-    /** {@code before} gives the same list for as long as nothing changes. */
+    /** {@code before} must return the same list instance until the members change, because the result is cached by identity. */
     public LocatedMembers(Cluster before, AddressBook book) {
         this.before = before;
         this.book = book;

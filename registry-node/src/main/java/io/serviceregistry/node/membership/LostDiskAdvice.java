@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Names the command that an operator must run for a node that waits with an empty data directory. Pure. */
+/** Suggests the command that an operator must run for a node that is waiting with an empty data directory. Has no side effects. */
 public final class LostDiskAdvice {
     private static final String SALVAGE = "do not delete the remaining data directories; run registry-node --config"
             + " NODE.yaml --salvage FILE on a stopped survivor, as in docs/runbooks.md#a-majority-is-lost";
@@ -12,10 +12,10 @@ public final class LostDiskAdvice {
     private LostDiskAdvice() {}
 
     /**
-     * Returns the advice, or an empty string if the node only has to wait.
+     * Returns the advice for the operator, or an empty string if the node only has to wait.
      *
-     * @param self the node, which is new
-     * @param others the other nodes that responded
+     * @param self the state of the waiting node
+     * @param others the states of the other nodes that responded
      */
     public static String of(Standing self, Collection<Standing> others) {
         if (self.record().isRestored()) {

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The members as the log has them; as they are configured while this node knows of no others. Thread-safe, does not block.
+ * The cluster members according to the Raft log, or the configured members while the log has none. Thread-safe and non-blocking.
  *
- * @param logged gives the same list for as long as nothing changes
+ * @param logged supplies the members in the log; must return the same list instance until they change
  */
 public record MemberRoster(ClusterConfig configured, Supplier<List<Member>> logged) implements Cluster {
     @Override

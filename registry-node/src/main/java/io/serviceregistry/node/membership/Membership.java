@@ -6,30 +6,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** This node's part in its cluster: what it was, and each step on, written down before anybody hears of it. Thread-safe. */
+/** The membership state of this node. Each transition is persisted before it becomes visible. Thread-safe. */
 public final class Membership {
     private final String nodeId;
     private final List<String> configured;
     private final MembershipStore store;
 
-    /** Of a node that is configured with some members, itself among them. */
+    /**
+     * @param configured the ids of the configured members, including this node
+     */
     public Membership(String nodeId, Collection<String> configured, MembershipStore store) {
         this.nodeId = nodeId;
         this.configured = List.copyOf(configured);
         this.store = store;
     }
 
-    /** As this node introduces itself. */
+    /** Returns the identity and membership state that this node reports to other nodes. */
     public Standing standing() {
         return Standing.of(nodeId, configured, store.current());
     }
 
-    /** How far it is. */
     public Phase phase() {
         return store.current().phase();
     }
 
-    /** Founds the cluster with these; does nothing when it is no longer new. Blocks on the disk. */
+    /** Records that this node bootstraps the cluster with the given nodes. Does nothing unless the node is new. Blocks on disk I/O. */
     public synchronized void found(SortedMap<String, String> founders) throws IOException {
         if (phase() == Phase.NEW) {
             store.write(store.current().founding(founders));
@@ -38,10 +39,11 @@ public final class Membership {
     }
 
     /**
-     * Accepts an invitation; one that was accepted already is accepted again. Blocks on the disk.
+     * Accepts an invitation to join the cluster. Idempotent. Blocks on disk I/O.
      *
      * @param replacement true if the invitation is part of replacing this node's lost disk
-     * @throws InviteRefusedException when another directory is meant, or the node has had a part in a cluster by itself
+     * @throws InviteRefusedException if the invitation is for another data directory, or the node is neither new nor already invited to
+     *     this cluster
      */
     public synchronized void accept(String incarnation, Map<String, String> founders, boolean replacement)
             throws InviteRefusedException, IOException {
@@ -71,31 +73,31 @@ public final class Membership {
         }
     }
 
-    /** Returns true while this node's directory is replacing a lost one. */
+    /** Returns true while this node's data directory is replacing a lost one. */
     public boolean isReplacing() {
         return store.current().replacing();
     }
 
-    /** Records that this node's directory replaces a lost one, if the node is still new. Blocks on the disk. */
+    /** Records that this node's data directory replaces a lost one, if the node is still new. Blocks on disk I/O. */
     synchronized void startReplacement() throws IOException {
         if (phase() == Phase.NEW && !isReplacing()) {
             store.write(store.current().withReplacing(true));
         }
     }
 
-    /** Records that this node votes again. Blocks on the disk. */
+    /** Records that the replacement of this node's lost disk is complete, and that it is a voter again. Blocks on disk I/O. */
     public synchronized void finishReplacement() throws IOException {
         if (phase() != Phase.NEW && isReplacing()) {
             store.write(store.current().withReplacing(false));
         }
     }
 
-    /** Remembers that the node was removed. Blocks on the disk. */
+    /** Records that this node was removed from the cluster. Blocks on disk I/O. */
     public synchronized void removed() throws IOException {
         store.write(store.current().removed());
     }
 
-    /** Waits until the node is no longer new, at most for so long. */
+    /** Waits until this node has bootstrapped or joined a cluster, or until the timeout elapses. */
     public synchronized void awaitPart(long millis) throws InterruptedException {
         if (phase() == Phase.NEW) {
             wait(millis);

@@ -2,11 +2,11 @@ package io.serviceregistry.node.membership;
 
 import java.io.IOException;
 
-/** Port to where the record is kept. Thread-safe. */
+/** Persistent storage for a node's {@link MembershipRecord}. Thread-safe. */
 public interface MembershipStore {
-    /** The record as it was written last. */
+    /** Returns the most recently written membership record. */
     MembershipRecord current();
 
-    /** Replaces the record; on return it survives a loss of power. Blocks on the disk. */
+    /** Replaces the membership record, which is durable on return. Blocks on disk I/O. */
     void write(MembershipRecord record) throws IOException;
 }

@@ -1,13 +1,13 @@
 package io.serviceregistry.node.membership;
 
-/** How far a node is with a cluster. */
+/** The phase of a node's cluster membership. */
 public enum Phase {
-    /** Its data directory is empty: it has no part in any cluster, and has never voted. */
+    /** The data directory is empty: the node belongs to no cluster, and has never voted. */
     NEW,
-    /** It was there from the beginning. */
+    /** The node is one of those that bootstrapped the cluster. */
     FOUNDER,
-    /** It was invited later. */
+    /** The node was invited to an existing cluster. */
     JOINED,
-    /** It was removed, for good. */
+    /** The node was permanently removed from the cluster. */
     REMOVED
 }

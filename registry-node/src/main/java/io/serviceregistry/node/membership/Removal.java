@@ -11,16 +11,22 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out whether a node whose member takes no part was removed: a leader says who votes. */
+/**
+ * Determines whether this node was removed from the cluster, by requesting the list of voters from the leader. Used when the local Raft
+ * member is no longer participating.
+ */
 public record Removal(
         String nodeId, Cluster cluster, Cluster configured, Membership membership, Introductions.Dialler dialler) {
     private static final Logger LOG = LoggerFactory.getLogger(Removal.class);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
 
-    /** Asks, and remembers it if so. Blocks for a second at most, and on the disk. */
+    /**
+     * Queries the other nodes, and returns true and persists the removal if a leader does not list this node as a voter. Blocks for up to a
+     * second, plus disk I/O.
+     */
     public boolean tookPlace() {
         if (membership.isReplacing()) {
-            return false; // the removal was the first step of the replacement
+            return false; // a removal is the first step of a replacement
         }
         Map<String, Address> others = new TreeMap<>();
         configured.members().forEach(member -> others.put(member.id(), member.peer()));

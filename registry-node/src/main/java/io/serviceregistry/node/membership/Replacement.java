@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 record Replacement(ClusterChanges changes, String nodeId) {
     private static final Logger LOG = LoggerFactory.getLogger(Replacement.class);
 
-    /** The progress of a replacement. */
+    /** The progress of the replacement of a member's lost disk. */
     enum Stage {
         /** The node is a voter, and its data directory is empty. */
         LOST,
@@ -35,15 +35,15 @@ record Replacement(ClusterChanges changes, String nodeId) {
         INTACT
     }
 
-    /** The result of {@link #inspect}. */
+    /** The state of the member to replace, as determined by {@link #inspect}. */
     record Inspection(Member member, String incarnation, Stage stage, List<Member> voters) {}
 
-    /** Performs the remaining steps. Fails as {@link ClusterChanges#replace} specifies. */
+    /** Performs the remaining steps of the replacement. Fails as {@link ClusterChanges#replace} specifies. */
     CompletableFuture<Void> run() {
         return inspect().thenCompose(this::resume);
     }
 
-    /** Determines the stage and checks the preconditions, without changing anything. */
+    /** Determines the progress of the replacement and checks its preconditions, without changing anything. */
     CompletableFuture<Inspection> inspect() {
         if (!changes.consensus().isLeaderReady()) {
             return ClusterChanges.notLeader();
@@ -55,7 +55,7 @@ record Replacement(ClusterChanges changes, String nodeId) {
             return CompletableFuture.failedFuture(
                     new MemberNotFoundException("node_id " + nodeId + ": no such member"));
         }
-        // Read before the node is asked: the removal is a compare-and-set on this list.
+        // Read the voters before querying the node: the removal is a compare-and-set on this list.
         List<Member> voters = changes.electorate().members();
         return changes.introduce(known.get(), "; start " + nodeId + " there with an empty data directory")
                 .thenCompose(guest -> inspect(known.get(), guest, voters));
@@ -81,7 +81,7 @@ record Replacement(ClusterChanges changes, String nodeId) {
                 .thenCompose(confirmed -> at.apply(Stage.LOST));
     }
 
-    /** A founder that is slow at its first start has an empty directory too, but has lost nothing. */
+    /** Returns true for a bootstrap node that has not finished its first start. Its directory is empty too, but it has lost nothing. */
     private boolean isFounder(MembershipRecord record) {
         return record.phase() == Phase.NEW
                 && record.incarnation()
@@ -93,8 +93,8 @@ record Replacement(ClusterChanges changes, String nodeId) {
     }
 
     /**
-     * A host name may resolve to an empty node while the member still runs at its former address. The established connection then still
-     * reaches the member. An empty node has no term, so it never responds to this call.
+     * Fails if the member still runs with its data. Its host name may resolve to an empty node while the established connection still
+     * reaches the member at its former address. An empty node has no Raft term, so it never responds to this call.
      */
     private CompletableFuture<Void> requireNoSecondProcess() {
         return changes.peers().currentTerm(nodeId, ClusterChanges.ANSWER_WITHIN).handle((term, failure) -> {
@@ -106,7 +106,7 @@ record Replacement(ClusterChanges changes, String nodeId) {
         });
     }
 
-    /** Performs the steps that remain after an inspection. */
+    /** Performs the steps of the replacement that remain after an inspection. */
     CompletableFuture<Void> resume(Inspection found) {
         return switch (found.stage()) {
             case INTACT ->
@@ -120,7 +120,7 @@ record Replacement(ClusterChanges changes, String nodeId) {
 
     private CompletableFuture<Void> remove(Inspection found) {
         LOG.warn("Replacing member {}, whose data directory is empty", nodeId);
-        changes.book().say(nodeId, found.member().addresses()); // a later attempt finds the addresses there
+        changes.book().say(nodeId, found.member().addresses()); // stored for a later attempt
         return changes.electorate().changeVoters(found.voters(), without(found.voters()));
     }
 
@@ -128,7 +128,7 @@ record Replacement(ClusterChanges changes, String nodeId) {
         return changes.join(member, true).thenRun(() -> LOG.info("Replaced member {}: it votes again", nodeId));
     }
 
-    /** Once the member is removed, a failure must not claim that nothing has changed. */
+    /** Reports a failure after the member's removal as an indeterminate outcome, since it must not claim that nothing has changed. */
     private Void afterRemoval(Throwable failure) {
         if (failure.getCause() instanceof IndeterminateOutcomeException) {
             throw new CompletionException(failure.getCause());

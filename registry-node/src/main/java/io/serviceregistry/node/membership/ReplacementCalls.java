@@ -3,7 +3,7 @@ package io.serviceregistry.node.membership;
 import io.serviceregistry.node.config.Address;
 import java.util.concurrent.CompletableFuture;
 
-/** Port through which a node requests its own replacement. Thread-safe, never blocks. */
+/** Sends a node's request for the replacement of its lost disk to other nodes. Thread-safe and non-blocking. */
 public interface ReplacementCalls {
     /** Sends a request to another node. Completes exceptionally if that node does not respond in time. */
     CompletableFuture<Response> request(String nodeId, Address address, Request request);
@@ -11,23 +11,23 @@ public interface ReplacementCalls {
     /**
      * A node's request to be replaced.
      *
-     * @param incarnation the name of its data directory
+     * @param incarnation the id of the node's data directory
      * @param confirmed true if the node has recorded the replacement on its disk; otherwise the leader only checks the preconditions
      */
     record Request(String nodeId, String incarnation, boolean confirmed) {}
 
-    /** The response to a {@link Request}. */
+    /** The response to a node's request to be replaced. */
     sealed interface Response {}
 
-    /** The called node is a follower of this leader. */
+    /** The called node is a follower, and redirects the caller to the given leader. */
     record Redirect(String leaderId, Address address) implements Response {}
 
     /** The caller is a member and can be replaced. Nothing has changed yet. */
     record Eligible() implements Response {}
 
-    /** The caller is a voter. */
+    /** No replacement remains to be done: the caller is a voter. */
     record Done() implements Response {}
 
-    /** The caller was not replaced, and may try again. The reason is empty if the called node knows no leader. */
+    /** The caller was not replaced, and may retry. The reason is empty if the called node has no known leader. */
     record Pending(String reason) implements Response {}
 }

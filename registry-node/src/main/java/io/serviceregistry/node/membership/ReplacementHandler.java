@@ -12,12 +12,12 @@ import io.serviceregistry.node.membership.ReplacementCalls.Response;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handles the requests of a {@link ReplacementRequester}. Thread-safe, never blocks.
+ * Handles requests from nodes for the automatic replacement of their lost disks. Thread-safe and non-blocking.
  *
- * @param enabled this node's {@code membership.auto-replace}: without it, only operators change the members
+ * @param enabled this node's {@code membership.auto-replace}; if false, only operators can change the members
  */
 public record ReplacementHandler(ClusterChanges changes, boolean enabled) {
-    /** Returns the response, which never completes exceptionally. */
+    /** Handles a replacement request. The returned future never completes exceptionally. */
     public CompletableFuture<Response> handle(Request request) {
         if (!changes.consensus().isLeaderReady()) {
             return CompletableFuture.completedFuture(changes.consensus()
@@ -47,7 +47,7 @@ public record ReplacementHandler(ClusterChanges changes, boolean enabled) {
         if (request.confirmed()) {
             return replacement.resume(found).thenApply(done -> new Done());
         }
-        // A node that an operator has removed must not return by itself.
+        // A node that an operator has removed must not rejoin automatically.
         return found.stage() == Stage.LOST
                 ? CompletableFuture.completedFuture(new Eligible())
                 : pending(request.nodeId() + " is not a member");

@@ -35,7 +35,7 @@ public final class ReplacementRequester {
     private final Clock clock;
     private final Executor mayBlock;
 
-    /** The configured nodes, and the leaders that they have named. */
+    /** The peer addresses of the configured nodes, and of the leaders to which they have redirected. */
     private final Map<String, Address> targets = new ConcurrentHashMap<>();
 
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
@@ -53,7 +53,7 @@ public final class ReplacementRequester {
         configured.members().forEach(member -> targets.put(member.id(), member.peer()));
     }
 
-    /** Sends a request to each other node that has none pending, at most once a second. Only the leader acts on it. */
+    /** Sends a replacement request to each other node that has none in flight, at most once a second. Only the leader acts on it. */
     public void poll() {
         Standing self = membership.standing();
         MembershipRecord record = self.record();

@@ -1,6 +1,7 @@
 /**
- * Whether this node belongs to the cluster, before there is a log to tell it: who founds a cluster, who waits to be added to
- * one, and why an empty disk never votes. Knows nothing of Raft.
+ * Cluster membership: bootstrapping a cluster, and adding, removing and replacing members. Decides whether a node belongs to the cluster
+ * before it has a Raft log, and ensures that a node that lost its disk does not vote until it is added again. Does not depend on the Raft
+ * implementation.
  */
 @NullMarked
 package io.serviceregistry.node.membership;

@@ -16,9 +16,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Tells nodes where all are, over gRPC. */
+/** Exchanges address book entries with other nodes over gRPC. */
 public final class AddressGrpcClient implements AddressCalls {
-    /** Any node may respond, so a link cannot tell that its name has moved on to another host. It is replaced after this time. */
+    /**
+     * Maximum age of a connection. Any node may respond on it, so the client cannot detect that the host name now resolves to another host.
+     */
     private static final Duration MAX_LINK_AGE = Duration.ofSeconds(30);
 
     private final Origin origin;
@@ -28,7 +30,7 @@ public final class AddressGrpcClient implements AddressCalls {
     private long renewedAtNanos;
     private boolean closed;
 
-    /** Connects with the first call. */
+    /** Creates a client that connects lazily, on the first call. */
     public AddressGrpcClient(String clusterId, String nodeId, Tls tls, Clock clock) {
         this.origin =
                 Origin.newBuilder().setClusterId(clusterId).setNodeId(nodeId).build();

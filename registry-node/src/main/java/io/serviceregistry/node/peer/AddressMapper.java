@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Where nodes are, to the peer schema and back: each port has a field there that is named after it. */
+/** Converts address book entries to and from the peer schema, which has a field {@code <port>_address} for each type of port. */
 final class AddressMapper {
     private AddressMapper() {}
 
@@ -26,7 +26,7 @@ final class AddressMapper {
         return built.build();
     }
 
-    /** Leaves out what cannot be so. */
+    /** Converts received address entries, and skips invalid ones. */
     static List<AddressEntry> fromSchema(List<io.serviceregistry.proto.peer.v1.AddressEntry> entries) {
         return entries.stream()
                 .map(AddressMapper::fromSchema)

@@ -14,11 +14,14 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The other nodes as checkers, on connections of its own: hundreds of probes that hang must not take the streams of writes. */
+/**
+ * Sends health check requests to other nodes over gRPC. Uses dedicated connections, so that hundreds of hanging probes cannot use up the
+ * streams that writes need.
+ */
 public final class CheckerGrpcClient implements CheckerPeers {
     private final PeerGrpcClient links;
 
-    /** Connects with the first call. */
+    /** Creates a client that connects lazily, on the first call. */
     public CheckerGrpcClient(Cluster cluster, String nodeId, Tls tls, Clock clock) {
         this.links = PeerGrpcClient.of(cluster, nodeId, tls, clock);
     }

@@ -15,7 +15,7 @@ import io.serviceregistry.proto.v1.CheckStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** This node as a checker, for the other nodes of its cluster. */
+/** The gRPC service through which other nodes poll whether this node runs health checks, and request confirmation of a failed check. */
 public final class CheckerGrpcService extends CheckerServiceGrpc.CheckerServiceImplBase {
     private final Cluster cluster;
     private final ClusterChecks checks;

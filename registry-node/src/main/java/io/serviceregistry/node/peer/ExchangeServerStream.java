@@ -12,13 +12,16 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * The server's end of one stream of {@link Exchanges}. Confined to the event loop of its connection.
+ * The server side of one long-lived stream opened by {@link Exchanges}. Confined to the event loop of its connection.
  *
- * <p>It reads a further request only for each response that it has sent and that the transport has accepted. If the caller does not read
- * its responses, flow control therefore stops its requests.
+ * <p>The stream reads one more request for each response that the transport has accepted. If the caller does not read its responses, flow
+ * control therefore stops its requests.
  */
 final class ExchangeServerStream implements StreamObserver<ExchangeRequest> {
-    /** Above the 100 batches that a follower sends to a stalled leader before the first one times out. */
+    /**
+     * Maximum number of requests in progress per stream. Exceeds the 100 batches that a follower sends to a stalled leader before the first
+     * one times out.
+     */
     static final int MAX_PENDING = 128;
 
     private final ServerCallStreamObserver<ExchangeResponse> responses;
@@ -40,7 +43,7 @@ final class ExchangeServerStream implements StreamObserver<ExchangeRequest> {
         this.handler = handler;
     }
 
-    /** The futures of {@code handler} may complete on any thread, but not exceptionally. */
+    /** Starts serving a stream. The futures of {@code handler} may complete on any thread, but must not complete exceptionally. */
     static StreamObserver<ExchangeRequest> open(
             ServerCallStreamObserver<ExchangeResponse> responses,
             Cluster cluster,

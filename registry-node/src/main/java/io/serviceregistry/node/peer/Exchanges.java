@@ -19,14 +19,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one {@link PeerLink} that use long-lived streams, which cost far less than a unary call each. Writes and reads have
- * separate streams, so that a read never waits behind a large batch. Thread-safe: the state is confined to the event loop of the link.
+ * Multiplexes the calls of one {@link PeerLink} over long-lived gRPC streams, which cost far less than unary calls. Writes and reads have
+ * separate streams, so that a read never waits behind a large batch. Thread-safe: the state is confined to the event loop of the
+ * connection.
  *
- * <p>A stream is opened by the first call that needs it. It is retired when the link leaves its connection, and when a call times out.
- * A retired stream gets no new calls, and is cancelled once its calls have completed. So a stream to an unresponsive peer buffers
- * requests for at most two timeouts.
+ * <p>A stream is opened by the first call that needs it. It is retired when its connection is lost or replaced, and when a call times out.
+ * A retired stream gets no new calls, and is cancelled once its calls have completed. So a stream to an unresponsive peer buffers requests
+ * for at most two timeouts.
  *
- * <p>If the peer is an older version without the stream, calls are unary until the link has a new connection.
+ * <p>If the peer runs an older version without the streaming method, calls are unary until the next connection.
  */
 final class Exchanges {
     private record Call(
@@ -45,7 +46,7 @@ final class Exchanges {
         this.loop = loop;
     }
 
-    /** Completes on the event loop, with a response of the same kind as the request, or with the status of the failure. */
+    /** Sends a request. The future completes on the event loop, with a response of the same kind or with the gRPC status of the failure. */
     CompletableFuture<ExchangeResponse> call(ExchangeRequest.Builder request, Duration timeout) {
         CompletableFuture<ExchangeResponse> response = new CompletableFuture<>();
         loop.execute(() -> {
@@ -59,7 +60,7 @@ final class Exchanges {
         return response;
     }
 
-    /** Moves later calls to the next connection, which may lead to another version of the peer. */
+    /** Retires the current streams, so that later calls use the next connection, which may lead to another version of the peer. */
     void connectionLeft() {
         loop.execute(() -> {
             unary = false;
@@ -175,7 +176,7 @@ final class Exchanges {
             }
         }
 
-        /** Always a task of its own: gRPC may call this within {@link #start}, before the first call is pending. */
+        /** Always handles the close in a separate task: gRPC may call this within {@link #start}, before the first call is pending. */
         @Override
         public void onClose(Status status, Metadata trailers) {
             loop.execute(() -> closed(status));
@@ -184,7 +185,7 @@ final class Exchanges {
         private void received(ExchangeResponse response) {
             Call call = pending.remove(response.getId());
             if (call == null) {
-                return; // it has timed out
+                return; // the call has timed out
             }
             call.timeout().cancel(false);
             if (retired) {

@@ -4,8 +4,8 @@ import io.serviceregistry.node.replication.Peers.ForwardedCommand;
 import io.serviceregistry.node.replication.Peers.ForwardedOutcome;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to the leader's write path for what other nodes forward. Thread-safe, does not block. */
+/** Submits writes that followers have forwarded to the leader's write path. Thread-safe and non-blocking. */
 public interface ForwardedWrites {
-    /** Takes a command from another node; never completes exceptionally. */
+    /** Submits a command from another node. The returned future never completes exceptionally. */
     CompletableFuture<ForwardedOutcome> submitForwarded(ForwardedCommand command);
 }

@@ -23,17 +23,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes that are asked who they are, over gRPC. Thread-safe, never blocks. */
+/** Queries the membership state of other nodes, and invites new nodes, over gRPC. Thread-safe and non-blocking. */
 public final class MembershipGrpcClient implements Introductions {
     private final Origin origin;
     private final Map<String, PeerLink> links = new TreeMap<>();
 
-    /** Knows the given nodes by their peer addresses; connects with the first call. */
+    /** Creates a client for the given peer addresses, keyed by node id. Connects lazily, on the first call. */
     public MembershipGrpcClient(String clusterId, String nodeId, Map<String, Address> nodes, Tls tls, Clock clock) {
         this(clusterId, nodeId, nodes, (node, address) -> new PeerLink(node, address, tls, clock));
     }
 
-    /** The same, with links of another kind. */
+    /** Creates a client with a custom connection factory. */
     MembershipGrpcClient(
             String clusterId, String nodeId, Map<String, Address> nodes, BiFunction<String, Address, PeerLink> link) {
         this.origin =
@@ -58,7 +58,10 @@ public final class MembershipGrpcClient implements Introductions {
                 });
     }
 
-    /** Asks who is there, whichever node it is; completes exceptionally when nobody of the cluster answers in time. */
+    /**
+     * Returns the membership state of the node at the address of {@code nodeId}, without verifying its id. Completes exceptionally if no
+     * node of the cluster responds in time.
+     */
     public CompletableFuture<Standing> whoever(String nodeId, Duration timeout) {
         return link(nodeId)
                 .call(
@@ -115,14 +118,14 @@ public final class MembershipGrpcClient implements Introductions {
         links.values().forEach(PeerLink::close);
     }
 
-    /** Returns the cluster id of the node that has rejected a call because it belongs to another cluster. */
+    /** Returns the cluster id of a node that rejected a call because it belongs to another cluster, or empty for any other failure. */
     public static Optional<String> findOtherClusterId(@Nullable Throwable failure) {
         return Optional.ofNullable(failure)
                 .map(Status::trailersFromThrowable)
                 .map(trailers -> trailers.get(MembershipGrpcService.CLUSTER_ID));
     }
 
-    /** True when a call failed because the connection was refused or there is no way to the host, and not for somebody's silence. */
+    /** Returns true if a call failed with "connection refused" or "no route to host", as opposed to a timeout. */
     public static boolean isNobodyThere(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ConnectTimeoutException) {

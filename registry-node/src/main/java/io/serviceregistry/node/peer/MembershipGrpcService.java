@@ -19,9 +19,12 @@ import java.util.Collection;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The door for other nodes that want to know who this one is. What comes from another cluster is refused. */
+/**
+ * The gRPC service through which other nodes query this node's membership state, invite it, and exchange addresses. Rejects calls from
+ * other clusters.
+ */
 public final class MembershipGrpcService extends MembershipServiceGrpc.MembershipServiceImplBase {
-    /** The trailer with this node's cluster id, in the rejection of a call from another cluster. */
+    /** The gRPC trailer that carries this node's cluster id when a call from another cluster is rejected. */
     static final Metadata.Key<String> CLUSTER_ID =
             Metadata.Key.of("registry-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -32,11 +35,12 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
     private final int supportedLevel;
 
     /**
-     * The door of a node.
+     * Creates the membership service of a node.
      *
-     * @param voters the voters, while this node leads and they are not about to change; empty otherwise
-     * @param addresses hears where nodes are, and tells the same
-     * @param supportedLevel the highest feature level that this node understands
+     * @param voters supplies the voters if this node is the leader and no membership change is in progress, and an empty collection
+     *     otherwise
+     * @param addresses merges received address entries, and returns this node's entries
+     * @param supportedLevel the highest feature level that this node supports
      */
     public MembershipGrpcService(
             String clusterId,
@@ -98,7 +102,7 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
         observer.onCompleted();
     }
 
-    /** Rejects a call from another cluster, and returns true if it did. */
+    /** Rejects the call if it comes from another cluster, and returns true in that case. */
     static boolean refused(String clusterId, Origin origin, StreamObserver<?> observer) {
         if (origin.getClusterId().equals(clusterId)) {
             return false;

@@ -22,15 +22,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The cluster that a backup is of: whether anything of it still runs, where its members were or where those of the new one are to
- * be. Both serving at once, each with the same instances, is what an operator rarely wants and cannot see.
+ * Detects, before a restore, whether the cluster from which a backup was taken is still running. Queries the peer addresses of both the old
+ * and the new members. Two clusters that serve the same instances are rarely intended, and hard for an operator to notice.
  *
- * <p>Nobody is at a place when the connection is refused, when there is no way to the host, or when its name means nothing. Who is
- * silent may be busy, paused or cut off: it is asked for as long as patience lasts, and then counts as there. So does one with
- * whom no handshake of TLS succeeds: the old cluster takes no certificate of the new one. Blocks.
+ * <p>An address counts as unused if the connection is refused, there is no route to the host, or the host name does not resolve. An
+ * unresponsive node may be busy, paused or partitioned, so it is retried until the timeout and then counts as running. So does a node with
+ * which the TLS handshake fails, since the old cluster accepts no certificate of the new one. Blocks.
  */
 public final class OldCluster {
-    /** A machine that is short of everything takes seconds for an answer, and hardly ever so many. */
+    /** How long an unresponsive node is retried. An overloaded machine takes seconds to respond, but rarely this long. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
@@ -46,7 +46,7 @@ public final class OldCluster {
         this.untilNanos = untilNanos;
     }
 
-    /** Why it counts as there, in words that follow "the cluster of the backup"; empty when it is gone. */
+    /** Returns why the old cluster counts as running, as a phrase that follows "the cluster of the backup", or empty if it is stopped. */
     public static Optional<String> findSign(Backup backup, NodeConfig config, Tls tls) {
         return findSign(backup, config, tls, PATIENCE);
     }
@@ -54,7 +54,7 @@ public final class OldCluster {
     static Optional<String> findSign(Backup backup, NodeConfig config, Tls tls, Duration patience) {
         Clock clock = new SystemClock();
         Map<String, Address> places = places(backup, config);
-        // All the patience for a connection too: a system says only after seconds that there is no way to a host.
+        // Use the full timeout for connecting too: the operating system takes seconds to report "no route to host".
         try (MembershipGrpcClient calls = new MembershipGrpcClient(
                 backup.clusterId(),
                 config.node().id(),
@@ -94,7 +94,7 @@ public final class OldCluster {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    /** Not an answer of somebody else, such as a node of another cluster, and none of the system either. */
+    /** Returns true if the failure is neither a response, such as one from another cluster, nor a definite connection error. */
     private static boolean isSilence(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return switch (Status.fromThrowable(cause).getCode()) {
@@ -104,7 +104,7 @@ public final class OldCluster {
         };
     }
 
-    /** One with an empty directory serves nobody, and may be what is about to be restored. */
+    /** Returns true if the node is a cluster member. A node with an empty directory serves no clients, and may be about to be restored. */
     private static boolean hasPart(Standing standing) {
         Phase phase = standing.record().phase();
         return phase == Phase.FOUNDER || phase == Phase.JOINED;

@@ -14,7 +14,10 @@ import io.serviceregistry.proto.peer.v1.Origin;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 
-/** Refuses a request that is not from the node whose certificate the connection has. One without an {@link Origin} is from nobody. */
+/**
+ * Rejects a peer request whose origin node id does not match the TLS certificate of the connection. A request without an {@link Origin}
+ * matches no node.
+ */
 final class OriginGuard implements ServerInterceptor {
     private final Tls tls;
 
@@ -40,7 +43,7 @@ final class OriginGuard implements ServerInterceptor {
                         super.onMessage(request);
                     } else {
                         call.close(Status.PERMISSION_DENIED.withDescription(forgery.get()), new Metadata());
-                        super.onCancel(); // a stream must not send the responses to its earlier requests any more
+                        super.onCancel(); // stops a stream from responding to its earlier requests
                     }
                 }
             }

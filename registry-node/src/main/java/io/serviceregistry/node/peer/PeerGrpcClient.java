@@ -31,8 +31,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other nodes, over gRPC. Thread-safe, never blocks; answers complete on the threads of the network, so whoever has
- * more to do with them than hand them over does it elsewhere.
+ * The gRPC client for requests to other nodes. Thread-safe and non-blocking. Futures complete on network threads, so callers must move any
+ * substantial work to another executor.
  */
 public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevels, AutoCloseable {
     private final Origin origin;
@@ -41,7 +41,7 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
     private final Clock clock;
     private final ConcurrentMap<String, Link> links = new ConcurrentHashMap<>();
 
-    /** Knows nodes by their peer addresses, as they are at a call; connects with the first one. */
+    /** Creates a client that resolves the peer address of a node on every call, and connects lazily. */
     public PeerGrpcClient(
             String clusterId, String nodeId, Function<String, Optional<Address>> addresses, Tls tls, Clock clock) {
         this.origin =
@@ -51,7 +51,7 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
         this.clock = clock;
     }
 
-    /** Knows the members of a cluster. */
+    /** Returns a client for the members of the given cluster. */
     public static PeerGrpcClient of(Cluster cluster, String nodeId, Tls tls, Clock clock) {
         return new PeerGrpcClient(cluster.id(), nodeId, id -> cluster.find(id).map(Member::peer), tls, clock);
     }
@@ -133,7 +133,7 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
                 : call.apply(link(nodeId, address.get()));
     }
 
-    /** Nodes call each other many times a second: a link that is there is found without a lock. */
+    /** Returns the connection to a node. Finds an existing one without locking, since nodes call each other many times a second. */
     private PeerLink link(String nodeId, Address address) {
         Link known = links.get(nodeId);
         return known != null && known.address().equals(address)
@@ -144,7 +144,7 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
 
     private Link renewed(String nodeId, @Nullable Link former, Address address) {
         if (former != null && former.address().equals(address)) {
-            return former; // another thread was faster
+            return former; // another thread has already replaced it
         }
         if (former != null) {
             former.open().close();

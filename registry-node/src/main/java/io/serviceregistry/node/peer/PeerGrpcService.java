@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The door for the other nodes of the cluster. What comes from another cluster is refused. */
+/** The gRPC service for other nodes: forwarded writes, read index, term, state digest and status. Rejects calls from other clusters. */
 public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(PeerGrpcService.class);
 
@@ -61,7 +61,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         this.readIndexes = readIndexes;
         this.digests = digests;
         this.ownStatus = ownStatus;
-        this.headers = new HeaderMapper(cluster, consensus, () -> 0); // Peers do not read the founding id.
+        this.headers = new HeaderMapper(cluster, consensus, () -> 0); // Peers do not read the bootstrap id.
     }
 
     @Override
@@ -110,7 +110,10 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         }
     }
 
-    /** Never completes exceptionally. Only the outer origin has been checked against the certificate. */
+    /**
+     * Executes one request from a stream. The future never completes exceptionally. Only the outer origin has been checked against the
+     * certificate.
+     */
     private CompletableFuture<ExchangeResponse> execute(ExchangeRequest request) {
         ExchangeResponse.Builder response = ExchangeResponse.newBuilder().setId(request.getId());
         CompletableFuture<ExchangeResponse.Builder> result = switch (request.getRequestCase()) {
@@ -137,7 +140,8 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     private CompletableFuture<ForwardResponse> submit(Origin origin, ForwardRequest request) {
         List<ForwardedCommand> commands = new ArrayList<>(request.getCommandsCount());
         try {
-            // All of them before the first is handed on: a batch that is not understood is refused whole.
+            // Decode all commands before submitting any, so that a batch with an unknown command is rejected as a
+            // whole.
             request.getCommandsList().forEach(command -> commands.add(PeerMapper.fromSchema(command)));
         } catch (CorruptLogException e) {
             LOG.error("Refused writes forwarded by {}, which this version does not understand", origin.getNodeId(), e);

@@ -26,17 +26,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection to one other node. Thread-safe, never blocks.
+ * The gRPC channel to one other node, with fast failure detection and reconnection. Thread-safe and non-blocking.
  *
- * <p>gRPC alone would come back slowly: it waits up to two minutes between attempts to connect, notices a peer that
- * swallows everything after ten seconds at the earliest, and then TCP keeps its own growing pauses. Nodes call each other
- * many times a second, so the calls themselves are the pulse: a failed connection is tried again with the next call, at
- * most every {@link #RECONNECT_EVERY}, and one on which nothing was answered for {@link #SILENT_FOR}, although something was asked, is
- * left by the next call. That call may come long after the others have given up, when the node can be reached again: TCP, on the old
- * connection, still pauses for as long as it could not.
+ * <p>gRPC alone recovers slowly: it backs off for up to two minutes between connection attempts, takes at least ten seconds to detect a
+ * peer that drops all packets, and TCP adds its own retransmission backoff. Nodes call each other many times a second, so the calls serve
+ * as heartbeats. A failed connection is retried with the next call, at most every {@link #RECONNECT_EVERY}. If requests have had no
+ * response for {@link #SILENT_FOR}, the next call opens a new connection. This applies even if that call comes much later, when the node is
+ * reachable again, because TCP on the old connection may back off for as long as the outage lasted.
  *
- * <p>An error does not count as an answer: it may come from another node that has taken over the address. A new connection looks the
- * name up again.
+ * <p>An error does not count as a response, since it may come from another node that has taken over the address. A new connection resolves
+ * the host name again.
  */
 final class PeerLink {
     static final Duration RECONNECT_EVERY = Duration.ofMillis(200);
@@ -44,7 +43,7 @@ final class PeerLink {
 
     static final Duration CONNECT_WITHIN = Duration.ofSeconds(1);
 
-    /** Above a forwarded batch of 1 MiB and its answer. */
+    /** Maximum size of a received message. Exceeds a forwarded batch of 1 MiB and its response. */
     private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
     private final ManagedChannel channel;
@@ -53,15 +52,15 @@ final class PeerLink {
     private final Clock clock;
     private final Object lock = new Object();
     private long reconnectedAtNanos;
-    /** When the first call since the last answer began. */
+    /** Start time of the first call since the last response, or null if there was no such call. */
     private @Nullable Long silentSinceNanos;
 
-    /** Only {@code nodeId} accepts the calls, unless it is {@link Tls#ANY_NODE}. */
+    /** Creates a channel whose calls only the node {@code nodeId} accepts, or any node for {@link Tls#ANY_NODE}. */
     PeerLink(String nodeId, Address address, Tls tls, Clock clock) {
         this(nodeId, address, tls, clock, CONNECT_WITHIN);
     }
 
-    @SuppressWarnings("deprecation") // gRPC has no other way to give one channel a resolver of its own
+    @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
     PeerLink(String nodeId, Address address, Tls tls, Clock clock, Duration connectWithin) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(PeerResolver.TARGET);
         this.dialsTls = tls.mode().dialsTls();
@@ -75,14 +74,14 @@ final class PeerLink {
                 .eventLoopGroup(loop)
                 .channelType(NioSocketChannel.class)
                 .intercept(RecipientGuard.addressedTo(nodeId))
-                .directExecutor() // whoever waits for an answer hands over by itself
+                .directExecutor() // callers switch threads themselves if needed
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectWithin.toMillis()))
                 .flowControlWindow(GrpcPort.WINDOW_BYTES)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(2, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
-                .disableRetry() // what to try again is decided above, where it is known what is safe
+                .disableRetry() // only the callers can determine whether a retry is safe
                 .build();
         this.clock = clock;
         this.reconnectedAtNanos = clock.monotonicNanos();
@@ -90,7 +89,7 @@ final class PeerLink {
         followState(channel.getState(false));
     }
 
-    /** Makes a call on a long-lived stream. The caller must not use {@code request} afterwards. */
+    /** Sends a request on a long-lived stream. The caller must not use {@code request} afterwards. */
     CompletableFuture<ExchangeResponse> exchange(ExchangeRequest.Builder request, Duration timeout) {
         checkConnection();
         return exchanges.call(request, timeout);
@@ -123,7 +122,10 @@ final class PeerLink {
         return answer;
     }
 
-    /** Of this node itself: a call takes the end of the {@link Context} it is made in, and many are for others than who is served there. */
+    /**
+     * Creates a call in the root {@link Context}. Otherwise it would be cancelled with the client request that triggered it, although it
+     * often serves other requests too.
+     */
     <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         Context served = Context.ROOT.attach();
         try {
@@ -137,7 +139,10 @@ final class PeerLink {
         channel.shutdownNow();
     }
 
-    /** The channel leaves READY when its connection breaks, gets a GOAWAY because of its age, or is given up as silent. */
+    /**
+     * Retires the streams whenever the channel leaves READY: if its connection breaks, gets a GOAWAY because of its age, or is dropped as
+     * unresponsive.
+     */
     private void followState(ConnectivityState state) {
         if (state != ConnectivityState.SHUTDOWN) {
             channel.notifyWhenStateChanged(state, () -> {
@@ -170,7 +175,7 @@ final class PeerLink {
 
     void failed(Status status) {
         if (status.getCode() == Status.Code.UNAVAILABLE) {
-            answered(); // there is no connection to leave
+            answered(); // there is no connection to drop
         }
     }
 
@@ -182,7 +187,8 @@ final class PeerLink {
 
     private void leaveSilence(long nowNanos) {
         if (dialsTls && channel.getState(false) != ConnectivityState.READY) {
-            // A handshake is no silence: on a busy machine it takes seconds. Netty ends it after ten.
+            // A TLS handshake does not count as unresponsiveness: it takes seconds on a busy machine. Netty aborts it
+            // after ten seconds.
             answered();
             return;
         }
@@ -195,7 +201,7 @@ final class PeerLink {
             }
             silentSinceNanos = nowNanos;
         }
-        // The calls under way stay on the old connection, whatever becomes of it: that node may only be slow.
+        // In-flight calls stay on the old connection, since the peer may only be slow.
         channel.enterIdle();
     }
 }

@@ -14,7 +14,7 @@ import io.serviceregistry.proto.peer.v1.NotProposed;
 import io.serviceregistry.proto.peer.v1.ReadIndexResponse;
 import java.time.Duration;
 
-/** What nodes say to one another, to the peer schema and back. Commands and outcomes travel as the log holds them. */
+/** Converts forwarded writes and read index responses to and from the peer schema. Commands and outcomes use the encoding of the log. */
 final class PeerMapper {
     private PeerMapper() {}
 
@@ -92,7 +92,7 @@ final class PeerMapper {
 
     private static NotProposed reason(Reason reason) {
         return switch (reason) {
-            // To the node that forwards, all three mean: not here, look for the leader again.
+            // For the forwarding node, all three mean that it must find the leader again.
             case NOT_LEADER, NO_LEADER, STOPPING -> NotProposed.NOT_PROPOSED_NOT_LEADER;
             case OVERLOADED -> NotProposed.NOT_PROPOSED_OVERLOADED;
             case DEADLINE_PASSED -> NotProposed.NOT_PROPOSED_DEADLINE_PASSED;
@@ -104,7 +104,7 @@ final class PeerMapper {
             case NOT_PROPOSED_NOT_LEADER -> new ForwardedOutcome(null, Reason.NOT_LEADER);
             case NOT_PROPOSED_OVERLOADED -> new ForwardedOutcome(null, Reason.OVERLOADED);
             case NOT_PROPOSED_DEADLINE_PASSED -> new ForwardedOutcome(null, Reason.DEADLINE_PASSED);
-            // A reason of a newer version: what it excludes is not known here.
+            // An unknown reason from a newer version does not prove that the command was not proposed.
             case NOT_PROPOSED_UNSPECIFIED, UNRECOGNIZED -> ForwardedOutcome.INDETERMINATE;
         };
     }
@@ -124,7 +124,7 @@ final class PeerMapper {
             case LANE_RENEWAL -> Lane.RENEWAL;
             case LANE_LEAVE -> Lane.LEAVE;
             case LANE_READ -> Lane.READ;
-            // A lane of a newer version: served last, but served.
+            // An unknown write queue from a newer version gets the lowest priority.
             case LANE_REGISTRATION, LANE_UNSPECIFIED, UNRECOGNIZED -> Lane.REGISTRATION;
         };
     }

@@ -14,14 +14,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks another node up for its channel, by whatever name the system knows it: gRPC's own resolver reads addresses by {@link URI},
- * which knows no host in {@code registry_n1:7701}. But for the look-up itself, all of it runs in the channel's own order,
- * where nothing may be thrown: the channel would be given up for good.
+ * A gRPC name resolver for peer addresses that accepts any host name that the system can resolve. gRPC's own resolver parses addresses with
+ * {@link URI}, which finds no host in {@code registry_n1:7701}. Everything except the lookup runs in the channel's synchronization context,
+ * where an exception would disable the channel permanently.
  */
 final class PeerResolver extends NameResolver {
     private static final String SCHEME = "peer";
 
-    /** The target of every channel to a node: it does no more than choose this resolver. */
+    /** The target URI of every peer channel. It only selects this resolver. */
     static final String TARGET = SCHEME + ":///node";
 
     private final Address address;
@@ -36,7 +36,7 @@ final class PeerResolver extends NameResolver {
         this.inOrder = args.getSynchronizationContext();
     }
 
-    /** Makes the resolver of a channel. */
+    /** Returns a factory of resolvers for the given address. */
     static NameResolver.Factory of(Address address) {
         return new NameResolver.Factory() {
             @Override
@@ -71,7 +71,7 @@ final class PeerResolver extends NameResolver {
                     StatusOr<List<EquivalentAddressGroup>> found = lookUp();
                     inOrder.execute(() -> tell(found));
                 });
-            } catch (RuntimeException | Error e) { // what a pool throws that can start no thread is an error
+            } catch (RuntimeException | Error e) { // a pool that cannot start a thread throws an Error
                 StatusOr<List<EquivalentAddressGroup>> last = lastFound(e);
                 inOrder.execute(() -> tell(last));
             }

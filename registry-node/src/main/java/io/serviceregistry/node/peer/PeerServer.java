@@ -14,22 +14,25 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/** The door for the other nodes: they are needed until leadership has moved, so it takes calls until it is closed. */
+/**
+ * The gRPC server for requests from other nodes. During shutdown it accepts calls until it is closed, since they are needed until
+ * leadership has been transferred.
+ */
 public final class PeerServer implements Door {
-    /** Above a forwarded batch of 1 MiB. */
+    /** Maximum size of a received message. Exceeds a forwarded batch of 1 MiB. */
     private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
     private final Listener listener;
     private final Server server;
 
-    /** A server that does not listen yet. */
+    /** Creates the server without binding its port. */
     public PeerServer(String nodeId, Listener listener, List<BindableService> services) {
         this.listener = listener;
         this.server = GrpcTls.server(
                         GrpcPort.OF_NODES, listener, CurrentContext.forNodes(listener.tls()), UnaryOperator.identity())
                 .intercept(new RecipientGuard(nodeId))
                 .intercept(new OriginGuard(listener.tls()))
-                .directExecutor() // nothing blocks, and a term asked for is a pulse of every read
+                .directExecutor() // no handler blocks, and every linearizable read waits for a term request
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .addServices(services.stream().map(BindableService::bindService).toList())
                 .build();
@@ -40,7 +43,7 @@ public final class PeerServer implements Door {
         listener.listen(server::start);
     }
 
-    /** The port, once it listens. */
+    /** Returns the bound port. The server must have been started. */
     public int port() {
         return server.getPort();
     }

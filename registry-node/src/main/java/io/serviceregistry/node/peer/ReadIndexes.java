@@ -3,8 +3,8 @@ package io.serviceregistry.node.peer;
 import io.serviceregistry.node.replication.Peers.ReadIndexAnswer;
 import java.util.concurrent.CompletableFuture;
 
-/** Port to the leader's part of a linearizable read. Thread-safe, does not block. */
+/** Handles the read index requests of followers on the leader, for linearizable reads. Thread-safe and non-blocking. */
 public interface ReadIndexes {
-    /** Answers a caller whose last read arrived before it took {@code term}. */
+    /** Returns the read index for a follower. The follower must have read {@code term} after the last of its pending reads arrived. */
     CompletableFuture<ReadIndexAnswer> readIndex(String callerNodeId, long term);
 }

@@ -10,9 +10,9 @@ import io.grpc.stub.MetadataUtils;
 import io.serviceregistry.node.tls.Tls;
 
 /**
- * Rejects a call that is meant for another node, as after nodes have restarted at each other's addresses. Without TLS, nothing else
- * identifies the node that responds: its term would count towards the majority of a linearizable read in place of another node's.
- * Callers of older versions name no recipient, and are accepted.
+ * Rejects a call that is addressed to another node, for example after nodes have restarted at each other's addresses. Without TLS, nothing
+ * else identifies the responding node, and its term would count towards the majority of a linearizable read in place of another node's.
+ * Calls from older versions have no recipient header, and are accepted.
  */
 final class RecipientGuard implements ServerInterceptor {
     private static final Metadata.Key<String> RECIPIENT =
@@ -24,7 +24,7 @@ final class RecipientGuard implements ServerInterceptor {
         this.nodeId = nodeId;
     }
 
-    /** Names the recipient, or {@link Tls#ANY_NODE}, in every call of a channel. */
+    /** Returns an interceptor that adds the recipient's node id, or {@link Tls#ANY_NODE}, to every call of a channel. */
     static ClientInterceptor addressedTo(String nodeId) {
         Metadata headers = new Metadata();
         headers.put(RECIPIENT, nodeId);

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Requests this node's replacement over gRPC. Calls are rare, so each has its own connection. Thread-safe, never blocks. */
 public record ReplacementGrpcClient(String clusterId, Tls tls, Clock clock) implements ReplacementCalls {
-    /** The leader continues a replacement that takes longer. */
+    /** Timeout of a replacement request. The leader continues a replacement that takes longer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Override

@@ -8,7 +8,7 @@ import io.serviceregistry.proto.peer.v1.MembershipPhase;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Who a node is, to the peer schema and back. */
+/** Converts a node's identity and membership state to and from the peer schema. */
 final class StandingMapper {
     private static final String PREFIX = "MEMBERSHIP_PHASE_";
     private static final Map<Phase, MembershipPhase> TO_SCHEMA =
@@ -29,7 +29,7 @@ final class StandingMapper {
                 .build();
     }
 
-    /** Fails for a phase that this version does not know: nothing may be decided by it. */
+    /** Converts a received membership state. Throws if this version does not support its phase, since no decision may be based on it. */
     static Standing fromSchema(io.serviceregistry.proto.peer.v1.Standing standing) {
         Phase phase = EnumPairs.of(FROM_SCHEMA, standing.getPhase());
         return Standing.of(

@@ -2,8 +2,8 @@ package io.serviceregistry.node.peer;
 
 import java.util.OptionalLong;
 
-/** Port to the state digests that this node has noted. Thread-safe, does not block. */
+/** Supplies the state digests that this node has recorded for the consistency check. Thread-safe and non-blocking. */
 public interface StateDigests {
-    /** The digest of every replicated field after a log index; empty when it is not known, yet or any more. */
+    /** Returns the digest of the replicated state after a log index, or empty if it is not yet or no longer available. */
     OptionalLong at(long logIndex);
 }

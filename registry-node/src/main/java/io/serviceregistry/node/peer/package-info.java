@@ -1,6 +1,6 @@
 /**
- * What the nodes say to one another, over gRPC: writes and reads on their way to the leader, digests, who belongs to the cluster, and
- * where everybody is. Raft has a port and a protocol of its own.
+ * Node-to-node communication over gRPC: writes and reads that are forwarded to the leader, state digests, membership, addresses and health
+ * checks. Raft uses a separate port and protocol.
  */
 @NullMarked
 package io.serviceregistry.node.peer;

@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
- * A properties file whose first line is a comment with the CRC-32C of the rest. Readers that do not know the checksum, such as Ratis
- * and older releases, ignore that line.
+ * Reads and writes properties files whose first line is a comment with the CRC-32C of the rest. Readers without checksum support, such as
+ * Ratis and older releases, ignore that line.
  */
 public final class ChecksummedProperties {
     private static final String PREFIX = "#crc32c ";
@@ -31,14 +31,14 @@ public final class ChecksummedProperties {
 
     private ChecksummedProperties() {}
 
-    /** Returns empty if the file is missing, has no checksum, or does not match it. */
+    /** Returns the properties, or empty if the file is missing, has no checksum, or does not match its checksum. */
     public static Optional<Properties> read(Path file) throws IOException {
         return readBytes(file).filter(ChecksummedProperties::isIntact).flatMap(ChecksummedProperties::parse);
     }
 
     /**
-     * Replaces files of one directory with the same content. After a power cut each has its old or its new content, and on return all
-     * have the new one. Only the owner may read them.
+     * Atomically replaces each of the given files, which must be in one directory, with the same content. After a power failure each has
+     * its old or its new content, and on return all have the new one. Only the owner may read them.
      */
     public static void write(Properties properties, String comment, Path... files) throws IOException {
         byte[] content = encode(properties, comment);
@@ -63,14 +63,15 @@ public final class ChecksummedProperties {
         return new String(content, ISO_8859_1).startsWith(PREFIX);
     }
 
-    /** Returns empty if the content is not properties in UTF-8. Ignores the checksum. */
+    /** Parses UTF-8 properties without verifying the checksum. Returns empty if the content is malformed. */
     static Optional<Properties> parse(byte[] content) {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(
                     UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString()));
             return Optional.of(properties);
-        } catch (CharacterCodingException | IllegalArgumentException e) { // the latter for an incomplete escape
+        // the latter is thrown for an incomplete escape
+        } catch (CharacterCodingException | IllegalArgumentException e) {
             return Optional.empty();
         } catch (IOException e) {
             throw new IllegalStateException("a string cannot be read", e);
@@ -91,7 +92,7 @@ public final class ChecksummedProperties {
     private static byte[] encode(Properties properties, String comment) throws IOException {
         StringWriter stored = new StringWriter();
         properties.store(stored, null);
-        // Without the date that store() adds: RedundantFile recognizes the files of older releases by it.
+        // Omit the date comment that store() adds: RedundantFile uses it to recognize files of older releases.
         String body = stored.toString()
                 .lines()
                 .filter(line -> !line.startsWith("#"))

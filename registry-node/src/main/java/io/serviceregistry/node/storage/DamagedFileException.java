@@ -3,7 +3,7 @@ package io.serviceregistry.node.storage;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A {@link RedundantFile} exists, but has no intact copy. */
+/** Thrown if a {@link RedundantFile} exists, but has no intact copy. */
 public final class DamagedFileException extends IOException {
     private static final long serialVersionUID = 1;
 

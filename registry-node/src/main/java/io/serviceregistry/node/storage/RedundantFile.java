@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
  * <p>The copies can differ after a crash during a write. Either is correct then, because that write had not returned.
  */
 public final class RedundantFile {
-    /** {@link Properties#store} puts the date in the second line. Older releases and Ratis use it, and do not update the copy. */
+    /**
+     * Matches the date that {@link Properties#store} writes in the second line. Older releases and Ratis write files that way, and do not
+     * update the second copy.
+     */
     private static final Pattern WITHOUT_CHECKSUM =
             Pattern.compile("#.*\\R#\\w{3} \\w{3} \\d\\d \\d\\d:\\d\\d:\\d\\d ");
 
@@ -22,7 +25,9 @@ public final class RedundantFile {
     private final Path copy;
     private final String comment;
 
-    /** @param comment one line for a person who opens the file */
+    /**
+     * @param comment a one-line description that is written into the file as a comment
+     */
     public RedundantFile(Path file, String comment) {
         this.file = file;
         this.copy = file.resolveSibling(file.getFileName() + ".copy");
@@ -30,7 +35,7 @@ public final class RedundantFile {
     }
 
     /**
-     * Returns the content, or empty if neither copy exists. Changes nothing.
+     * Returns the content, or empty if neither copy exists. Modifies no file.
      *
      * @throws DamagedFileException if no copy is intact
      */
@@ -48,7 +53,7 @@ public final class RedundantFile {
         return intact;
     }
 
-    /** As {@link #read}, and rewrites both copies unless both are intact and equal. */
+    /** Returns the content like {@link #read}, and rewrites both copies unless both are intact and equal. */
     public Optional<Properties> recover(Repairs repairs) throws IOException {
         Optional<Properties> content = read();
         Optional<Properties> first = ChecksummedProperties.read(file);
@@ -68,12 +73,12 @@ public final class RedundantFile {
         return content;
     }
 
-    /** Returns whether the file was last written by a release that knows no checksums. */
+    /** Returns true if the file was last written by a release without checksum support. */
     public boolean hasOlderFormat() throws IOException {
         return readOlderFormat().isPresent();
     }
 
-    /** On return both copies survive a power cut. */
+    /** Writes and fsyncs both copies of the file. */
     public void write(Properties properties) throws IOException {
         ChecksummedProperties.write(properties, comment, copy, file);
     }

@@ -14,23 +14,26 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs and counts repairs, and keeps what they remove in numbered directories below {@code damaged}. Thread-safe. */
+/**
+ * Logs and counts repairs of the data directory, and retains the files that they remove in numbered directories below {@code damaged}.
+ * Thread-safe.
+ */
 public final class Repairs {
-    /** A repair can remove a whole log, so a failing disk must not fill up with them. */
+    /** Number of repairs whose removed files are retained. One repair can remove a whole log, so a failing disk could otherwise fill up. */
     static final int KEPT_DIRECTORIES = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
 
-    /** What was repaired. */
+    /** The kind of damage that was repaired. */
     public enum Kind {
-        /** The end of the log was only partly written when the power failed. It was never acknowledged. */
+        /** The tail of the log was only partly written when the power failed. It was never acknowledged. */
         TORN_WRITE,
         /** A log segment or a snapshot was damaged or missing. */
         LOG,
-        /** A small file was restored from its second copy. */
+        /** A metadata file was restored from its second copy. */
         METADATA;
 
-        /** Returns the value of the metric's label. */
+        /** Returns the metric label value for this kind of repair. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -73,7 +76,7 @@ public final class Repairs {
         return directory;
     }
 
-    /** Returns the directory of the last repair. Changes nothing. */
+    /** Returns the directory with the files that the last repair removed, or empty if there is none. Modifies no file. */
     public Optional<Path> findNewestDirectory() throws IOException {
         return Files.isDirectory(damaged) ? directoriesNewestFirst().stream().findFirst() : Optional.empty();
     }

@@ -1,6 +1,6 @@
 /**
- * Small files that survive damage, and the record of what a node repaired in its data directory. Knows neither Raft nor the
- * configuration. Everything here blocks on the disk.
+ * Small metadata files that are protected by checksums and a second copy, and the record of repairs to the data directory. Depends on
+ * neither Raft nor the configuration. File operations block on disk I/O.
  */
 @NullMarked
 package io.serviceregistry.node.storage;

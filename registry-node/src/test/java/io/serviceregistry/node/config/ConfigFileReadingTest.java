@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** From a file to its text: encodings, and a file that cannot be read. */
+/** Tests reading the configuration file: supported encodings, and unreadable files. */
 class ConfigFileReadingTest {
     static Stream<Arguments> encodings() {
         return Stream.of(

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A configuration is read, or refused in words for the operator. */
+/** Checks that any input is either parsed or rejected with a {@link ConfigException}. */
 class ConfigFuzzTest {
     private static final String FILE = """
             cluster:
@@ -48,7 +48,7 @@ class ConfigFuzzTest {
                 text -> ServerUrl.parse("url", text));
     }
 
-    /** A search that begins anew at each of these takes the square of the time. */
+    /** A regular expression that restarts at each of the repeated characters would take quadratic time. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aLongUrlIsReadInOnePass() {

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.config;
 
-/** YAML that tests of the loader start from. */
+/** YAML fixtures for the tests of the configuration loader. */
 final class ConfigTexts {
-    /** The required keys alone. Tests append to its last section, and expect what they append in line 8. */
+    /** A configuration with only the required keys. Tests append to its last section, and expect the appended text in line 8. */
     static final String LEAST = """
             cluster:
               id: local

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How durations and sizes may be written. */
+/** Tests the accepted syntax of durations and sizes. */
 class DurationsAndSizesTest {
     @ParameterizedTest
     @CsvFileSource(resources = "/durations.csv", delimiter = '|', numLinesToSkip = 2)

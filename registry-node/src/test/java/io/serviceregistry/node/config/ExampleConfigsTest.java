@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The files in {@code cluster-config} load, and agree with the loader and with each other. */
+/** Checks that the files in {@code cluster-config} load, and are consistent with the loader's defaults and with each other. */
 class ExampleConfigsTest {
     private static final Path EXAMPLES = Path.of("..", "cluster-config");
 

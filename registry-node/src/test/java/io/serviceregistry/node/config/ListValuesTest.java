@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A key that takes several values accepts a YAML list as well as a text with separators. */
+/** Checks that a multi-valued configuration key accepts both a YAML list and a string with separators. */
 class ListValuesTest {
     @ParameterizedTest
     @ValueSource(strings = {"a,010", "a, 010,", "a 010", "[a, 010]", "[\"a\",'010']"})

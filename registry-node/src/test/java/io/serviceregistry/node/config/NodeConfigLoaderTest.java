@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What the loader makes of a configuration that is right: defaults, variables, and the forms that it accepts. */
+/** Tests loading valid configurations: defaults, environment variables, and the accepted syntax. */
 class NodeConfigLoaderTest {
     @Test
     void whatIsLeftOutHasItsDefault() {

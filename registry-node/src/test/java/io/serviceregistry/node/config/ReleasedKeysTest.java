@@ -4,7 +4,7 @@ import io.serviceregistry.node.testkit.ReleasedNames;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The configuration of a released node is understood by this one. */
+/** Checks that this version accepts every configuration key of earlier releases. */
 class ReleasedKeysTest {
     @Test
     void everyReleasedKeyIsThere() {

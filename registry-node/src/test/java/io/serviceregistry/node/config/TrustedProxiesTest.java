@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TrustedProxiesTest {
     private final TrustedProxies proxies = TrustedProxies.parse(List.of("10.0.0.5", "10.1.0.0/17", "fd00::/64"));
 
-    /** A semicolon separates two headers. */
+    /** In the second column, a semicolon separates two X-Forwarded-For headers. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             10.0.0.6   | 192.0.2.1                       | 10.0.0.6

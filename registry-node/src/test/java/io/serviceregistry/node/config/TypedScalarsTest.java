@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scalars are read as typed, files of earlier releases still load, and doubtful values get a warning. */
+/** Checks that YAML scalars are read literally, that files of earlier releases still load, and that suspicious values cause a warning. */
 class TypedScalarsTest {
     @ParameterizedTest
     @ValueSource(strings = {"010", "1.10", "no", "On", "TRUE", "1e3", "0x1F", "2026_01", ".inf", "2026-01-02"})

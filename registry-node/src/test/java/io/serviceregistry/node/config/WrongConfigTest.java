@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A wrong key or value is refused, and the message says where it stands and what is expected. */
+/** Checks that an invalid configuration key or value is rejected with a message that gives its location and the expected form. */
 class WrongConfigTest {
     static Stream<List<String>> wrongFiles() {
         return Stream.of(
@@ -178,7 +178,7 @@ class WrongConfigTest {
         }
     }
 
-    /** As files of variables hand them on, and as they are copied from Windows: the data would be below the working directory. */
+    /** Env files pass quotes through, and paths get copied from Windows. Either would put the data below the working directory. */
     @Test
     void aDirectoryInQuotesOrOnADriveIsRefused() {
         for (String directory : List.of("\"/data/n1\"", "'/data/n1'", "C:\\data\\n1", "d:/data")) {
@@ -188,7 +188,7 @@ class WrongConfigTest {
         }
     }
 
-    /** Ratis, which keeps the log, would take it for two directories. */
+    /** Ratis would interpret a path with a comma as two directories. */
     @Test
     void aDirectoryWithACommaIsRefused() {
         assertThatThrownBy(() -> NodeConfigLoader.parse(LEAST.replace("data/n1", "/data/a,b"), Map.of()))

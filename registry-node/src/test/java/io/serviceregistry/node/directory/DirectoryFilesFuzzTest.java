@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The small files of a data directory are read, or the directory is refused. */
+/** Checks that any content of a data directory's metadata files is either parsed or rejected with the expected exception. */
 class DirectoryFilesFuzzTest {
     private static final String OWNER = "#Do not edit.\nformat=1\ncluster.id=test\nnode.id=n\\u0031\n";
 
@@ -52,7 +52,7 @@ class DirectoryFilesFuzzTest {
         });
     }
 
-    /** Java's reader has an unchecked exception for half an escape, and names no file in any. */
+    /** Java's properties parser throws an unchecked exception for an incomplete escape, and none of its errors names the file. */
     @ParameterizedTest
     @CsvSource({
         "node.properties, a=\\u00",

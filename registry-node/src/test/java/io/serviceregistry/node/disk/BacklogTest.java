@@ -36,7 +36,7 @@ class BacklogTest {
 
     @Test
     void forgetsWhatWasGivenUp() {
-        backlog.observe(0, 10, 5); // then the entries 8 to 10 are cut off
+        backlog.observe(0, 10, 5); // entries 8 to 10 are truncated afterwards
         backlog.observe(100, 7, 7);
 
         assertThat(backlog.ageNanos(100)).isZero();

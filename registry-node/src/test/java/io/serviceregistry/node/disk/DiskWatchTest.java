@@ -60,7 +60,7 @@ class DiskWatchTest {
         pass(DiskWatch.WELL_AFTER.minus(SLOW));
         assertThat(watch.slowMillis()).isPresent();
 
-        disk.log(11, 10); // the next hiccup
+        disk.log(11, 10); // the next stall
         pass(SLOW.multipliedBy(2));
         disk.log(11, 11);
         pass(DiskWatch.WELL_AFTER.minus(SLOW));
@@ -72,7 +72,7 @@ class DiskWatchTest {
 
     @Test
     void aPauseOfTheProcessIsNotASlowDisk() {
-        disk.log(10, 9); // under way when the process is stopped
+        disk.log(10, 9); // pending when the process is paused
         pass(DiskWatch.TICK.multipliedBy(2));
         clock.jump(Duration.ofMinutes(10));
         pass(DiskWatch.TICK);
@@ -116,19 +116,19 @@ class DiskWatchTest {
         assertThat(disk.handOvers()).containsExactly("n3");
     }
 
-    /** Moving would change nothing for the writes, and a new term gives the slow disk more to do. */
+    /** A leadership transfer would not speed up writes, and a new term would add load to the slow disk. */
     @Test
     void aLeaderStaysWhoseDiskTheMajorityNeeds() {
         disk.log(10, 9);
         disk.follower("n2", 10);
-        disk.follower("n3", 3); // down
+        disk.follower("n3", 3); // this follower is down
         pass(SLOW.multipliedBy(10));
 
         assertThat(disk.handOvers()).isEmpty();
         assertThat(watch.slowMillis()).isPresent();
     }
 
-    /** Otherwise leadership would go round among nodes that are all slow, with a break in the writes each time. */
+    /** Otherwise leadership would rotate among nodes that are all slow, and interrupt writes each time. */
     @Test
     void whereAllDisksAreEquallySlowTheLeaderStays() {
         for (long millis = 0; millis < 60_000; millis += DiskWatch.TICK.toMillis()) {
@@ -146,7 +146,10 @@ class DiskWatchTest {
         return millis / 50;
     }
 
-    /** What a disk has that does one fsync after the other, the first at {@code phase}, each of what was appended at its begin. */
+    /**
+     * Returns the durable index of a disk that runs fsyncs back to back, starting at {@code phase}. Each fsync covers the entries that were
+     * appended before it started.
+     */
     private static long flushed(long millis, long phase) {
         long fsyncMillis = 2_050;
         long done = Math.floorDiv(millis - phase, fsyncMillis);

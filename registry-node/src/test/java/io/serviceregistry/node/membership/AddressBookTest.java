@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AddressBookTest {
     private static final int NODES = 5;
 
-    /** A disk: whatever was kept in it last. */
+    /** An address store that retains the last saved entries in memory. */
     static final class Kept implements AddressStore {
         private List<AddressEntry> entries = List.of();
 
@@ -82,7 +82,7 @@ class AddressBookTest {
         assertThat(book.find("x1")).contains(at("y"));
     }
 
-    /** Whatever moves, restarts, forgets and is told in whatever order: once all have told all, everybody knows where all are. */
+    /** After any sequence of address changes, restarts, lost disks and gossip, full gossip rounds give every node the current addresses. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void allGetToKnowWhereAllAre(long seed) {
@@ -108,7 +108,8 @@ class AddressBookTest {
                     default -> of(other, books).hear(of(node, books).entries().values());
                 }
             }
-            // There and back: what is wrong about a node must reach it, and its answer everybody.
+            // Several rounds are needed: a wrong entry must reach its node, and the correction must then reach all
+            // others.
             for (int times = 0; times < 3; times++) {
                 for (AddressBook from : books.values()) {
                     for (AddressBook to : books.values()) {

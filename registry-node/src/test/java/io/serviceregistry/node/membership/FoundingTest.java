@@ -86,7 +86,7 @@ class FoundingTest {
 
     @Test
     void afterAFounderOfAnotherStateNobodyFollows() {
-        // A version that knows of no backups founds with whoever is there.
+        // A release without backup support bootstraps with any node, even a restored one.
         assertThat(Founding.decide(restored("n1", "a", "77aa"), List.of(founder("n2", "b"))))
                 .isInstanceOf(Wait.class);
     }
@@ -110,8 +110,8 @@ class FoundingTest {
     }
 
     /**
-     * Nodes that ask each other in any order, fail to reach each other, and lose their disks: at every moment all who take part have
-     * counted in one another's present disks. So nobody takes part beside a node to which its lost disk may have given a vote.
+     * Nodes query each other in any order, fail to reach each other, and lose their disks. At every step, all bootstrapped nodes list each
+     * other's current data directories. So no node participates together with one for which its lost disk may have voted.
      */
     @Test
     void whoeverTakesPartWasCountedInWithThisDisk() {

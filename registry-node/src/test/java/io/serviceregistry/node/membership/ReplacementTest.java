@@ -172,7 +172,7 @@ class ReplacementTest {
                         .toList());
     }
 
-    /** Runs a new requester, as after a restart, for some seconds. Returns its obstacle. */
+    /** Polls a new replacement requester for a few seconds, as after a restart. Returns the leader's reason for not replacing the node. */
     private String poll(String nodeId, String leaderId, boolean enabled) {
         ReplacementHandler handler = new ReplacementHandler(cluster.leader(leaderId), enabled);
         ReplacementCalls calls = (target, address, request) ->

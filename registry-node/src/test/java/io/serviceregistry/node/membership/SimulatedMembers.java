@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** The nodes of a cluster behind the ports of {@link ClusterChanges}. Every call completes immediately. */
+/** An in-memory cluster that implements the dependencies of {@link ClusterChanges}. Every call completes immediately. */
 final class SimulatedMembers implements Electorate, Introductions, Peers {
     static final long TERM = 7;
 

@@ -38,7 +38,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The life cycle of the streams between two nodes, over real sockets. */
+/** Tests the life cycle of the long-lived streams between two nodes, over real sockets. */
 class ExchangesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long TERM = 7;
@@ -51,7 +51,7 @@ class ExchangesTest {
     private final List<Server> servers = new ArrayList<>();
     private volatile int port;
 
-    /** Its clock stands still: after {@link PeerLink#SILENT_FOR} without a response, the link would open further streams. */
+    /** The client's clock is frozen, because it would open further streams after {@link PeerLink#SILENT_FOR} without a response. */
     private final PeerGrpcClient client = new PeerGrpcClient(
             "local", "n2", id -> Optional.of(TestedDoor.address("127.0.0.1", port)), Plaintext.TLS, new ManualClock());
 
@@ -104,7 +104,7 @@ class ExchangesTest {
         assertThat(methods).containsExactly("Exchange", "Exchange");
     }
 
-    /** A connection that has reached its maximum age gets the same GOAWAY. */
+    /** A connection that has reached its maximum age gets the same GOAWAY as one to a server that is shutting down. */
     @Test
     void aStreamLeavesAConnectionThatIsDraining() throws Exception {
         Server draining = start(service());
@@ -158,7 +158,7 @@ class ExchangesTest {
             var unused = client.readIndex("n1", TERM, TIMEOUT);
         }
 
-        client.forward("n1", BATCH, TIMEOUT).join(); // behind them on the same connection
+        client.forward("n1", BATCH, TIMEOUT).join(); // queued behind the reads on the same connection
         await().untilAsserted(() -> assertThat(readIndexes).hasSize(ExchangeServerStream.MAX_PENDING));
         readIndexes.get(0).complete(new ReadIndexAnswer.Retry());
 
@@ -202,7 +202,7 @@ class ExchangesTest {
         return older.build();
     }
 
-    /** Listens on the port of the previous server, if there was one. */
+    /** Starts a server, on the port of the previous server if there was one. */
     private Server start(ServerServiceDefinition service) throws IOException {
         ServerInterceptor recorder = new ServerInterceptor() {
             @Override

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a restore takes for a sign that the cluster of its backup lives. */
+/** Tests how a restore detects that the cluster from which its backup was taken is still running. */
 class OldClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Executor SLOWLY = CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS);

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Two nodes that speak to one another over real sockets. */
+/** Tests requests between two nodes over real sockets. */
 class PeerGrpcTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Position POSITION = new Position(17, 23, 4, 1_000);
@@ -106,7 +106,7 @@ class PeerGrpcTest {
         assertThat(client.stateDigest("n1", 0, TIMEOUT).join()).isEmpty();
     }
 
-    /** Many a question is asked for others than the caller whose call began it. */
+    /** A peer request often serves other callers than the one whose call triggered it. */
     @Test
     void aQuestionOutlivesTheCallThatBeganIt() throws Exception {
         CancellableContext served = Context.current().withCancellation();
@@ -279,7 +279,7 @@ class PeerGrpcTest {
         }
     }
 
-    /** Each look comes as much later, by the client's clock, as a link lets pass between two attempts to connect. */
+    /** Retries an assertion, and advances the client's clock by one reconnect interval before each attempt. */
     private void whileTimePasses(ThrowingRunnable assertion) {
         await().pollInSameThread()
                 .pollInterval(Duration.ofMillis(10))

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** What a channel hears of where a node is; whatever is thrown at it would end it for good. */
+/** Tests the results that the resolver passes to a gRPC channel. Any exception would disable the channel permanently. */
 class PeerResolverTest {
     private final Queue<Runnable> threads = new ArrayDeque<>();
     private final List<StatusOr<List<EquivalentAddressGroup>>> told = new ArrayList<>();
