@@ -68,7 +68,7 @@ class DiskFaultClusterTest {
                 // As a follower it holds up nobody.
                 IntStream.range(0, 20).forEach(i -> holder.register(lasting("beside", i)));
                 assertAllAreRenewed(holder, leases);
-                assertThat(nodes.log(sick)).contains("The disk is slow").contains("Leadership goes there");
+                assertThat(nodes.log(sick)).contains("The disk is slow").contains("transferring leadership to");
                 assertThat(slow.calls()).anyMatch(call -> call.contains("fdatasync"));
             }
 
@@ -107,7 +107,7 @@ class DiskFaultClusterTest {
         }
         await().atMost(PATIENCE)
                 .untilAsserted(
-                        () -> assertThat(nodes.log(sick).substring(before)).contains("The disk is well again"));
+                        () -> assertThat(nodes.log(sick).substring(before)).contains("The disk has recovered"));
     }
 
     @Test

@@ -68,7 +68,7 @@ public record BackupDirectory(Path path, BackupSeries series, Path dataDir, long
             writeContent(temporary, view, origin);
             BackupFile.verify(temporary);
             if (!stillTrusted.getAsBoolean()) {
-                throw new IOException("this node's state differs from that of the majority");
+                throw new IOException("this node's state has diverged from the majority");
             }
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         } finally {

@@ -22,9 +22,9 @@ public record AuditConfig(Path file, boolean always, long maxBytes) {
         String text = values.text(FILE);
         boolean off = text.matches("(?i)off|false|no|none|disabled?");
         if (off) {
-            values.warn(
-                    FILE + ": " + text + " is read as unset: only a closed registry is audited, into audit.log in the"
-                            + " data directory (for a file of that name, write ./" + text + ')');
+            values.warn(FILE + ": " + text
+                    + " is read as unset: the audit log is written only while access control is enforced, to"
+                    + " audit.log in the data directory (for a file of that name, write ./" + text + ')');
         } else if (text.matches("(?i)on|true|yes|enabled?")) {
             values.warn(
                     FILE + ": " + text + " is read as the name of a file (expected: a path, such as ./" + text + ')');

@@ -17,8 +17,8 @@ public record AuthConfig(boolean closed, Optional<Path> operators, Optional<JwtC
         if (closed && operators.isEmpty()) {
             throw new ConfigException(
                     OPERATORS,
-                    OPERATORS
-                            + " is missing, and auth.mode is closed: nobody could get in (registryctl token new makes the file)");
+                    OPERATORS + " is missing, and auth.mode is closed: every request would be rejected (create the file"
+                            + " with registryctl token new)");
         }
     }
 

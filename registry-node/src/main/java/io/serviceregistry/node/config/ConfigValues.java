@@ -99,7 +99,7 @@ final class ConfigValues {
 
     Optional<Path> findFile(String key) {
         if (text(key).contains("-----BEGIN")) { // may be a private key, so it is not printed
-            throw new ConfigException(key, key + " has the text of a PEM file (expected: the name of the file)");
+            throw new ConfigException(key, key + " contains PEM data (expected: the path of a PEM file)");
         }
         return text(key).isEmpty() ? Optional.empty() : Optional.of(path(key, "file"));
     }
@@ -121,7 +121,7 @@ final class ConfigValues {
             // Non-ASCII file names are invalid if the JVM runs in a locale without UTF-8. No system property changes
             // that.
             throw new ConfigException(
-                    key, text, "a name that files can have; for umlauts start Java with LC_ALL=C.UTF-8");
+                    key, text, "a valid path; for non-ASCII characters, start Java with LC_ALL=C.UTF-8");
         }
     }
 

@@ -72,7 +72,7 @@ public record JwtConfig(
         try {
             URI url = new URI(text);
             if (url.getUserInfo() != null) {
-                throw new ConfigException(KEYS, KEYS + " has a user in it (expected: a URL of public keys)");
+                throw new ConfigException(KEYS, KEYS + " contains credentials (expected: a URL of public keys)");
             }
             if (url.getHost() != null
                     && ("https".equalsIgnoreCase(url.getScheme())

@@ -76,16 +76,16 @@ public record NodeConfig(
         List<String> warnings = new ArrayList<>(inputWarnings);
         int voters = cluster.members().size();
         if (voters % 2 == 0) {
-            warnings.add("cluster.members: " + voters + " members survive the loss of no more nodes than "
-                    + (voters - 1) + " would (better: 1, 3 or 5)");
+            warnings.add("cluster.members: " + voters + " members tolerate no more failures than " + (voters - 1)
+                    + " would (recommended: 1, 3 or 5)");
         }
         if (!tls.mode().takesTls()) {
             tls.findKeyWithFile()
                     .ifPresent(key -> warnings.add(key + " is set, but tls.mode is off: nothing is encrypted"));
         }
         if (auth.closed() && tls.mode().takesPlaintext()) {
-            warnings.add(
-                    "auth.mode is closed, but tls.mode is not required: whoever reaches the ports peer and raft needs no rights");
+            warnings.add("auth.mode is closed, but tls.mode is not required: the peer and raft ports accept"
+                    + " unauthenticated requests");
         }
         if (!eureka.door().enabled() && !eureka.peers().isEmpty()) {
             warnings.add(
@@ -96,8 +96,8 @@ public record NodeConfig(
                     "consul.bridge is set, but consul.enabled is false: nothing is copied (set consul.enabled: true)");
         }
         if (consul.bridge().filter(url -> url.userInfo().contains("://")).isPresent()) {
-            warnings.add(
-                    "consul.bridge seems to have several URLs, but takes one: all text before the last host is sent as the token");
+            warnings.add("consul.bridge seems to have several URLs, but accepts only one: all text before the last"
+                    + " host is sent as the token");
         }
         return warnings;
     }

@@ -28,7 +28,7 @@ public record ServerUrl(boolean https, Address address, String path, String user
     public static ServerUrl parse(String key, String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
-            throw new ConfigException(key, key + " is no URL (expected: " + RULE + ')');
+            throw new ConfigException(key, key + " is not a valid URL (expected: " + RULE + ')');
         }
         boolean https = !form.group(1).isEmpty();
         String port = Objects.requireNonNullElse(form.group(4), https ? ":443" : ":80");

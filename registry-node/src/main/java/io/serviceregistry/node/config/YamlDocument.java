@@ -104,7 +104,7 @@ final class YamlDocument {
             throw new ConfigException(
                     null,
                     "line " + line(parser) + ": *" + parser.getText()
-                            + " refers to another place (expected: the value itself)");
+                            + " is a YAML alias (expected: the value itself)");
         }
         if (parser.hasToken(JsonToken.START_OBJECT)) {
             ObjectNode object = NODES.objectNode();

@@ -58,7 +58,10 @@ public final class AddressFile implements AddressStore {
         try {
             file.write(properties);
         } catch (IOException e) {
-            LOG.warn("Where the other nodes are was not written down: after a restart this node must hear it again", e);
+            LOG.warn(
+                    "Failed to store the addresses of the other nodes: this node must rediscover them after a"
+                            + " restart",
+                    e);
         }
     }
 
@@ -69,7 +72,7 @@ public final class AddressFile implements AddressStore {
                     .map(key -> entry(key.substring(0, key.length() - GENERATION.length()), properties))
                     .toList();
         } catch (IllegalArgumentException e) {
-            throw new IOException(NAME + ": " + e.getMessage() + " (expected: what the node has written)", e);
+            throw new IOException(NAME + ": " + e.getMessage() + " (expected: the file as the node wrote it)", e);
         }
     }
 

@@ -95,10 +95,10 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void requireWhole(Path root) throws StartException {
         if (Files.exists(root.resolve(MOVING_ASIDE))) {
-            throw refused(root, "holds a recovery that was interrupted: run it again");
+            throw refused(root, "contains a recovery that was interrupted: run it again");
         }
         if (Files.exists(root.resolve(UNFINISHED))) {
-            throw refused(root, "holds a restore that was cut off: restore or recover again");
+            throw refused(root, "contains a restore that was interrupted: restore or recover again");
         }
         if (Files.exists(root.resolve(LOG_CREATED)) && Files.notExists(root.resolve("raft"))) {
             throw refused(
@@ -228,7 +228,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         if (found == null) {
             if (Files.exists(root.resolve("raft"))) {
-                throw refused(root, "has a log but no node.properties: whose it is cannot be told");
+                throw refused(root, "has a log but no node.properties: cannot determine which node it belongs to");
             }
             write(file, clusterId, nodeId);
             return;

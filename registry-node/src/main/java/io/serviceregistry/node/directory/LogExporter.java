@@ -28,7 +28,8 @@ public final class LogExporter {
         String clusterId = config.cluster().id();
         if (Files.notExists(dataDir.resolve("node.properties"))) {
             throw new StartException(
-                    ExitCode.DATA_DIRECTORY, "node.data-dir: " + dataDir + " has no log (expected: that of a node)");
+                    ExitCode.DATA_DIRECTORY,
+                    "node.data-dir: " + dataDir + " has no log (expected: the data directory of a node)");
         }
         try (DataDirectory directory = DataDirectory.open(dataDir, clusterId, nodeId)) {
             try (OutputStream out = open(file)) {

@@ -40,7 +40,7 @@ final class OwnerOnly {
                 restrictIfOwn(path);
             }
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("The rights of {} stay as they are: {}", tree, e.toString());
+            LOG.warn("Failed to restrict the file permissions of {}: {}", tree, e.toString());
         }
     }
 
@@ -58,7 +58,7 @@ final class OwnerOnly {
         try {
             restrict(path);
         } catch (IOException e) {
-            LOG.warn("The rights of {} stay as they are: {}", path, e.toString());
+            LOG.warn("Failed to restrict the file permissions of {}: {}", path, e.toString());
         }
     }
 

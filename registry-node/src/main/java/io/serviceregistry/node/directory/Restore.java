@@ -42,7 +42,7 @@ public final class Restore {
             throw new StartException(
                     ExitCode.BACKUP_REFUSED,
                     "cluster.id: " + clusterId + " is the cluster of the backup " + file
-                            + " (expected: a new id, so that no node or client of the old cluster takes this one for it;"
+                            + " (expected: a new id, so that no node or client of the old cluster confuses the two;"
                             + " --recover keeps the configuration)");
         }
         if (!beside) {
@@ -78,7 +78,7 @@ public final class Restore {
             throw new StartException(
                     ExitCode.OLD_CLUSTER_RUNS,
                     "the cluster of the backup " + sign.get()
-                            + " (expected: all its members stopped for good; --beside-old restores all the same)");
+                            + " (expected: all its members permanently stopped; --beside-old skips this check)");
         }
     }
 

@@ -138,11 +138,11 @@ public final class DiskWatch {
             if (!slow) {
                 slowSinceNanos = nowNanos - ageNanos;
                 slow = true;
-                LOG.warn("The disk is slow: what was given to it {} ms ago is not on it yet", millis(ageNanos));
+                LOG.warn("The disk is slow: a write has been waiting for fsync for {} ms", millis(ageNanos));
             }
         } else if (slow && nowNanos - lastBadNanos >= WELL_AFTER.toNanos()) {
             slow = false;
-            LOG.info("The disk is well again: it was slow for {} ms", millis(lastBadNanos - slowSinceNanos));
+            LOG.info("The disk has recovered: it was slow for {} ms", millis(lastBadNanos - slowSinceNanos));
         }
     }
 
@@ -178,13 +178,15 @@ public final class DiskWatch {
 
     private void handOver(String follower) {
         LOG.warn(
-                "The disk is slow, that of {} is not: entry {} is on it. Leadership goes there", follower, judgedEntry);
+                "The disk is slow: transferring leadership to {}, which has already persisted entry {}",
+                follower,
+                judgedEntry);
         mayBlock.execute(() -> {
             var unused = disk.handOver(follower).whenComplete((done, failure) -> {
                 if (failure == null) {
-                    LOG.info("Leadership was handed to {}", follower);
+                    LOG.info("Transferred leadership to {}", follower);
                 } else {
-                    LOG.warn("Leadership was not handed to {}: {}", follower, failure.toString());
+                    LOG.warn("Failed to transfer leadership to {}: {}", follower, failure.toString());
                 }
             });
         });
@@ -197,7 +199,7 @@ public final class DiskWatch {
         } else if (votes.ageNanos(nowNanos) >= limitNanos) {
             fail("term and vote");
         } else if (looks.ageNanos(nowNanos) >= limitNanos) {
-            fail("a look at the log");
+            fail("a poll of the log");
         }
     }
 
@@ -205,7 +207,7 @@ public final class DiskWatch {
         stopped = true;
         faults.onFault(
                 FaultKind.DISK_FAILED,
-                "the disk is stuck: " + what + " has waited for it for " + failedAfter.toMillis() + " ms",
+                "the disk is stuck: " + what + " has been pending for " + failedAfter.toMillis() + " ms",
                 null);
     }
 

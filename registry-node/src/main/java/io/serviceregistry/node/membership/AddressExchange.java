@@ -95,7 +95,7 @@ public final class AddressExchange implements Runnable, AutoCloseable {
 
     private static void report(@Nullable AddressEntry before, AddressEntry now) {
         if (before != null && !before.addresses().equals(now.addresses())) {
-            LOG.info("Node {} is elsewhere now: {}", now.nodeId(), now.addresses());
+            LOG.info("Node {} changed its addresses: {}", now.nodeId(), now.addresses());
         }
     }
 

@@ -56,7 +56,7 @@ public record ClusterChanges(
         if (known.isPresent()) {
             return known.get().equals(member)
                     ? CompletableFuture.completedFuture(null)
-                    : refused(member.id() + " is a member already, with other addresses: " + known.get());
+                    : refused(member.id() + " is already a member, with different addresses: " + known.get());
         }
         return join(member, false);
     }
@@ -142,7 +142,7 @@ public record ClusterChanges(
                     + ", and the cluster is at level " + level + ": it needs a newer version");
         }
         if (record.phase() == Phase.FOUNDER || record.phase() == Phase.REMOVED) {
-            throw new MembershipRefusedException(nodeId + " is no new node: it needs an empty data directory");
+            throw new MembershipRefusedException(nodeId + " is not a new node: it needs an empty data directory");
         }
         if (record.isRestored()) {
             throw new MembershipRefusedException(
@@ -160,7 +160,7 @@ public record ClusterChanges(
                         ANSWER_WITHIN)
                 .whenComplete((done, failure) -> node.close())
                 .exceptionallyCompose(
-                        failure -> refused(member.id() + " does not take the invitation: " + because(failure)));
+                        failure -> refused(member.id() + " did not accept the invitation: " + because(failure)));
     }
 
     /**
@@ -186,8 +186,8 @@ public record ClusterChanges(
             long ofNext = joining
                     + next.stream().map(Member::id).filter(responding::contains).count();
             if (2 * ofNext <= next.size()) {
-                return refused("of the " + next.size() + " members that there would be only " + ofNext
-                        + " answer: no majority");
+                return refused(
+                        "only " + ofNext + " of the " + next.size() + " members after the change respond: no majority");
             }
             return 2 * responding.size() > present.size()
                     ? CompletableFuture.completedFuture(null)

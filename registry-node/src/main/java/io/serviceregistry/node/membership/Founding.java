@@ -55,7 +55,7 @@ public final class Founding {
         for (Standing founder : founders) {
             String known = founder.record().founders().get(self.nodeId());
             if (!self.record().incarnation().equals(known)) {
-                return new Outsider(founder.nodeId() + " belongs to the cluster, which was founded "
+                return new Outsider(founder.nodeId() + " belongs to the cluster, which was bootstrapped "
                         + (known == null
                                 ? "without " + self.nodeId()
                                 : "with another data directory of " + self.nodeId()));
@@ -93,7 +93,7 @@ public final class Founding {
         missing.removeAll(all.keySet());
         return missing.isEmpty()
                 ? new Found(all)
-                : new Wait(
-                        "waits for " + String.join(", ", missing) + ": a cluster begins when all its members have met");
+                : new Wait("waits for " + String.join(", ", missing)
+                        + ": all members must be reachable to bootstrap a cluster");
     }
 }

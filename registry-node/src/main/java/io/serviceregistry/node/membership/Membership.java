@@ -66,7 +66,7 @@ public final class Membership {
                     throw new InviteRefusedException(nodeId + " has joined another cluster of the same name");
                 }
             }
-            case FOUNDER -> throw new InviteRefusedException(nodeId + " belongs to a cluster already");
+            case FOUNDER -> throw new InviteRefusedException(nodeId + " already belongs to a cluster");
             case REMOVED ->
                 throw new InviteRefusedException(
                         nodeId + " was removed; to be added again it needs an empty data directory");

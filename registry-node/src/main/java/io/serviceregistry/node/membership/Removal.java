@@ -51,7 +51,10 @@ public record Removal(
         try {
             membership.removed();
         } catch (IOException e) {
-            LOG.warn("That this node was removed could not be written down: started again it will ask again", e);
+            LOG.warn(
+                    "Failed to record that this node was removed from the cluster: it will check again after"
+                            + " a restart",
+                    e);
         }
     }
 }

@@ -59,7 +59,7 @@ public final class AddressGrpcClient implements AddressCalls {
     public synchronized CompletableFuture<List<AddressEntry>> exchange(
             Address address, Collection<AddressEntry> entries, Duration timeout) {
         if (closed) {
-            return CompletableFuture.failedFuture(new IllegalStateException("the node stops"));
+            return CompletableFuture.failedFuture(new IllegalStateException("the node is stopping"));
         }
         ExchangeAddressesRequest request = ExchangeAddressesRequest.newBuilder()
                 .setOrigin(origin)

@@ -52,7 +52,7 @@ public final class MembershipGrpcClient implements Introductions {
                     Standing standing = StandingMapper.fromSchema(response.getStanding());
                     if (!standing.nodeId().equals(nodeId)) {
                         throw new IllegalStateException(
-                                "at the peer address of " + nodeId + " answers " + standing.nodeId());
+                                "the peer address of " + nodeId + " is served by " + standing.nodeId());
                     }
                     return standing;
                 });

@@ -81,7 +81,7 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
             return;
         } catch (IOException e) {
             observer.onError(Status.INTERNAL
-                    .withDescription("the invitation cannot be written down: " + e.getMessage())
+                    .withDescription("failed to persist the invitation: " + e.getMessage())
                     .asRuntimeException());
             return;
         }

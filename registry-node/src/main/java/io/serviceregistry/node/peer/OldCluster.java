@@ -69,7 +69,7 @@ public final class OldCluster {
                     Standing member = answer.getValue().join();
                     if (hasPart(member)) {
                         cluster.isKnown = true;
-                        return Optional.of("is still there: " + member.nodeId() + " of cluster " + backup.clusterId()
+                        return Optional.of("is still running: " + member.nodeId() + " of cluster " + backup.clusterId()
                                 + " runs at " + answer.getKey());
                     }
                 } catch (CompletionException e) {
@@ -80,8 +80,8 @@ public final class OldCluster {
             }
             return silent.isEmpty()
                     ? Optional.empty()
-                    : Optional.of("may still be there: within " + patience.toSeconds()
-                            + " s nobody answered, or refused the connection, at " + String.join(", ", silent));
+                    : Optional.of("may still be running: neither a response nor a refused connection within "
+                            + patience.toSeconds() + " s from " + String.join(", ", silent));
         }
     }
 

@@ -144,7 +144,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
             // whole.
             request.getCommandsList().forEach(command -> commands.add(PeerMapper.fromSchema(command)));
         } catch (CorruptLogException e) {
-            LOG.error("Refused writes forwarded by {}, which this version does not understand", origin.getNodeId(), e);
+            LOG.error("Rejected writes forwarded by {}: this version cannot decode them", origin.getNodeId(), e);
             return CompletableFuture.failedFuture(
                     Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
         }
@@ -198,7 +198,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         if (cause instanceof StatusRuntimeException rejected) {
             return rejected.getStatus();
         }
-        LOG.error("A call of another node failed in a way that nobody expected", failure);
+        LOG.error("Unexpected error in a request from another node", failure);
         return Status.INTERNAL;
     }
 }

@@ -110,6 +110,6 @@ final class PeerResolver extends NameResolver {
 
     private StatusOr<List<EquivalentAddressGroup>> unavailable(Throwable why) {
         return StatusOr.fromStatus(Status.UNAVAILABLE.withDescription(
-                "the host of " + address + " cannot be looked up: " + why.getMessage()));
+                "the host of " + address + " cannot be resolved: " + why.getMessage()));
     }
 }

@@ -180,7 +180,7 @@ class BackupClusterTest {
                 beside,
                 file,
                 ExitCode.OLD_CLUSTER_RUNS,
-                "the cluster of the backup is still there: n1 of cluster test runs at 127.0.0.1:");
+                "the cluster of the backup is still running: n1 of cluster test runs at 127.0.0.1:");
         assertThat(beside.config("n1").node().dataDir()).doesNotExist();
         assertThat(Restore.of(beside.config("n1"), file, true, step -> {})).startsWith("restored 1 instances");
         old.close();
@@ -197,7 +197,7 @@ class BackupClusterTest {
         Path data = next.config("n1").node().dataDir();
         Files.createFile(data.resolve("restore.unfinished"));
         assertThatThrownBy(() -> next.start("n1"))
-                .hasMessageContaining("holds a restore that was cut off: restore or recover again");
+                .hasMessageContaining("contains a restore that was interrupted: restore or recover again");
         restore(next, file);
         next.start("n1");
         awaitReady(next);

@@ -57,12 +57,12 @@ class MembersClusterTest {
         nodes.startAside(wiped);
         NodesHttp http = new NodesHttp(nodes);
         soon(() -> assertThat(http.send("GET", wiped, "/readyz", "").body())
-                .contains("was founded with another data directory of " + wiped + "; waiting to be added")
+                .contains("was bootstrapped with another data directory of " + wiped + "; waiting to be added")
                 .contains("run registryctl members replace " + wiped));
         register(other); // the two remaining nodes are a majority
 
         soon(() -> assertRefused(
-                wiped + " is a member already", () -> nodes.admin(leader()).addMember(asElsewhere(wiped))));
+                wiped + " is already a member", () -> nodes.admin(leader()).addMember(asElsewhere(wiped))));
         soon(() -> assertRefused(other + " has not lost its disk", () -> replace(other)));
         soon(() -> {
             try {

@@ -77,7 +77,7 @@ class RestoreClusterTest {
             unfinished += isBegun ? 1 : 0;
             if (isBegun) {
                 assertThatThrownBy(() -> DataDirectory.open(killed, "restored", "n1"))
-                        .hasMessageContaining("holds a restore that was cut off");
+                        .hasMessageContaining("contains a restore that was interrupted");
             }
             Ended again = restore(nodes, killed, backup);
             if (isDone) {

@@ -220,7 +220,7 @@ class DiskWatchTest {
 
         assertThat(faults.faults())
                 .singleElement()
-                .satisfies(fault -> assertThat(fault.what()).contains("a look at the log"));
+                .satisfies(fault -> assertThat(fault.what()).contains("a poll of the log"));
     }
 
     @Test

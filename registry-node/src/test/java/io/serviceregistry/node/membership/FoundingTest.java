@@ -28,7 +28,7 @@ class FoundingTest {
     @Test
     void newNodesFoundWhenAllHaveMetAndNotBefore() {
         assertThat(Founding.decide(fresh("n1", "a"), List.of(fresh("n2", "b"))))
-                .isEqualTo(new Wait("waits for n3: a cluster begins when all its members have met"));
+                .isEqualTo(new Wait("waits for n3: all members must be reachable to bootstrap a cluster"));
         assertThat(Founding.decide(fresh("n1", "a"), List.of(fresh("n2", "b"), fresh("n3", "c"))))
                 .isEqualTo(new Found(new TreeMap<>(FOUNDERS)));
     }
@@ -43,15 +43,15 @@ class FoundingTest {
     void whoHasLostItsDirectoryIsAnOutsider() {
         Decision decision = Founding.decide(fresh("n1", "x"), List.of(founder("n2", "b"), fresh("n3", "c")));
         assertThat(decision)
-                .isEqualTo(
-                        new Outsider("n2 belongs to the cluster, which was founded with another data directory of n1"));
+                .isEqualTo(new Outsider(
+                        "n2 belongs to the cluster, which was bootstrapped with another data directory of n1"));
     }
 
     @Test
     void whoCameLaterIsAnOutsider() {
         Standing later = Standing.of("n4", List.of("n1", "n2", "n3", "n4"), MembershipRecord.fresh("d"));
         assertThat(Founding.decide(later, List.of(founder("n2", "b"))))
-                .isEqualTo(new Outsider("n2 belongs to the cluster, which was founded without n4"));
+                .isEqualTo(new Outsider("n2 belongs to the cluster, which was bootstrapped without n4"));
     }
 
     @Test

@@ -62,7 +62,7 @@ class OldClusterTest {
         }));
         try {
             assertThat(sign("127.0.0.1:" + member.getPort(), PATIENCE))
-                    .contains("is still there: n1 of cluster old runs at 127.0.0.1:" + member.getPort());
+                    .contains("is still running: n1 of cluster old runs at 127.0.0.1:" + member.getPort());
         } finally {
             member.shutdownNow();
         }
@@ -72,8 +72,8 @@ class OldClusterTest {
     void whoNeitherAnswersNorRefusesMayBeThere() throws IOException {
         try (ServerSocket paused = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             assertThat(sign("127.0.0.1:" + paused.getLocalPort(), Duration.ofSeconds(1)))
-                    .contains("may still be there: within 1 s nobody answered, or refused the connection, at 127.0.0.1:"
-                            + paused.getLocalPort());
+                    .contains("may still be running: neither a response nor a refused connection within 1 s"
+                            + " from 127.0.0.1:" + paused.getLocalPort());
         }
     }
 
@@ -109,7 +109,7 @@ class OldClusterTest {
             assertThat(sign("127.0.0.1:" + member.port(), ofNew, Duration.ofSeconds(1)))
                     .get()
                     .asString()
-                    .startsWith("may still be there")
+                    .startsWith("may still be running")
                     .contains(":" + member.port());
         } finally {
             member.close(PATIENCE);

@@ -335,8 +335,7 @@ class TlsTest {
         String key = Files.readString(files.key());
 
         assertThatThrownBy(() -> files.config(TlsMode.REQUIRED, Map.of("REGISTRY_TLS_KEY", key)))
-                .hasMessage(
-                        "tls.key has the text of a PEM file (expected: the name of the file), from REGISTRY_TLS_KEY");
+                .hasMessage("tls.key contains PEM data (expected: the path of a PEM file), from REGISTRY_TLS_KEY");
     }
 
     /** What escapes a look at the files would end the node. */
