@@ -15,12 +15,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * The last entry that this node has acknowledged, to a leader or to a client. It reveals the loss of entries that are younger than the
+ * Records the last log entry that this node has acknowledged to a leader or a client. Detects the loss of entries that are newer than the
  * {@link LowWaterMark}.
  *
- * <p>The mark is raised after the entry's fsync and before the acknowledgement, in a memory-mapped file that is never fsynced. That
- * costs no system call. The mark is exact after the process has ended in any way. After a power cut it may be older, but never newer.
- * The file has the format of the low-water mark. Thread-safe.
+ * <p>The mark is raised after the entry's fsync and before the acknowledgement, in a memory-mapped file that is never fsynced, so it costs
+ * no system call. The mark is exact after any kind of process exit. After a power loss it may be older, but never newer. The file has the
+ * format of the low-water mark. Thread-safe.
  */
 final class AcknowledgedMark implements ServerInterceptor {
     private final ByteBuffer mapped;
@@ -36,15 +36,15 @@ final class AcknowledgedMark implements ServerInterceptor {
         return StorageRecovery.beside(storageDir, "acknowledged");
     }
 
-    /** Returns empty if the file is missing or damaged. */
+    /** Returns the stored mark, or empty if the file is missing or damaged. */
     static Optional<Mark> read(Path file) throws IOException {
         return LowWaterMark.copies(file).max(AcknowledgedMark::compare);
     }
 
-    /** Opens the file, and creates it again if it is missing or damaged. */
+    /** Opens the mark file, and recreates it if it is missing or damaged. */
     static AcknowledgedMark open(Path file) throws IOException {
         Mark mark = read(file).orElse(Mark.NONE);
-        // Allocates the blocks: on a full disk, the first store to a hole would end the process with SIGBUS.
+        // Allocates the file's blocks: on a full disk, the first store to a hole would kill the process with SIGBUS.
         LowWaterMark.create(file, mark);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             return new AcknowledgedMark(channel.map(FileChannel.MapMode.READ_WRITE, 0, channel.size()), mark);
@@ -52,8 +52,8 @@ final class AcknowledgedMark implements ServerInterceptor {
     }
 
     /**
-     * Records that the log is durable up to {@code index}, and equal to that of the leader of {@code term}. Ignores a negative index:
-     * {@link UnforcedEntries} has withheld the acknowledgement, so the mark of an earlier term still applies.
+     * Records that the log is durable up to {@code index}, and matches that of the leader of {@code term}. Ignores a negative index:
+     * {@code UnforcedEntries} has withheld the acknowledgement, so the mark of an earlier term still applies.
      */
     synchronized void raise(long term, long index) {
         Mark next = new Mark(term, index);
@@ -65,14 +65,14 @@ final class AcknowledgedMark implements ServerInterceptor {
         }
     }
 
-    /** A later leader may have a shorter log. */
+    /** Orders marks by term first, because a later leader may have a shorter log. */
     private static int compare(Mark one, Mark other) {
         return one.term() != other.term()
                 ? Long.compare(one.term(), other.term())
                 : Long.compare(one.index(), other.index());
     }
 
-    /** Must see the replies after {@link UnforcedEntries} has released them. */
+    /** Raises the mark for each successful append reply. Must see the replies after {@code UnforcedEntries} has corrected them. */
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {

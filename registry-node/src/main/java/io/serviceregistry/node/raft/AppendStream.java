@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks whether the stream on which Ratis sends entries to a follower is still transmitting them. Ratis keeps the stream in a private
- * field, and replaces it after every failure. Entries that take longer than the slowest supported link needs count as lost, and are left
- * to Ratis' own recovery. Thread-safe.
+ * field, and replaces it after every failure. Entries that take longer than they would on the slowest supported link count as lost, and are
+ * left to Ratis' own recovery. Thread-safe.
  */
 final class AppendStream {
-    /** 64 kbit/s. */
+    /** Bandwidth of the slowest supported link: 64 kbit/s. */
     private static final long MIN_BYTES_PER_SECOND = 8_000;
 
     private static final Field STREAMS = field(GrpcLogAppender.class, "appendLogRequestObserver");
@@ -25,7 +25,7 @@ final class AppendStream {
     private long lastIndex = -1;
     private long dueNanos;
 
-    /** The stream that carries {@link #lastIndex}; null until Ratis has opened it. */
+    /** The stream that carries the last batch of entries; null until Ratis has opened it. */
     private @Nullable CallStreamObserver<?> carrier;
 
     AppendStream(GrpcLogAppender appender, Clock clock) {

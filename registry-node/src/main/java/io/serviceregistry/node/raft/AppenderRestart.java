@@ -8,12 +8,13 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Corrects how Ratis 3.3.0 replaces an appender that has thrown an exception ({@code LeaderStateImpl.restart}).
+ * Corrects how Ratis 3.3.0 replaces a log appender that has thrown an exception ({@code LeaderStateImpl.restart}).
  *
- * <p>It treats a voter as a joining node for the rest of the term. The leader then ignores a higher term from it, stops replicating to it
- * when a later join fails, and never tells it to start voting if it has just joined.
+ * <p>Ratis treats a voter as a joining node for the rest of the term. The leader then ignores a higher term from that voter, stops
+ * replicating to it when a later join fails, and never signals it to start voting if it has just joined.
  *
- * <p>It does not replace the appender of a joining node. No follower is lagging then, so the node becomes a voter that receives nothing.
+ * <p>Ratis also does not replace the appender of a joining node. No follower appears to lag then, so the node becomes a voter that receives
+ * no entries.
  */
 final class AppenderRestart {
     private static final long POLL_MILLIS = 100;

@@ -20,25 +20,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots without making apply wait: the image is taken on the thread of apply in constant time, the file is
- * written by another.
+ * Takes snapshots without blocking the apply thread, which only captures an immutable image in constant time. Another thread writes the
+ * file.
  *
- * <p>A snapshot is written of a state that was compared with the other nodes' ({@link SnapshotCandidate}), and counts only
- * when it is durable: then Ratis is told, which purges the log up to it. One is written at a time.
+ * <p>Snapshots are taken of a state that has passed the consistency check ({@link SnapshotCandidate}). Ratis is notified only once a
+ * snapshot is durable, and then purges the log up to it. At most one snapshot is written at a time.
  */
 final class BackgroundSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundSnapshots.class);
 
-    /** Ratis asks for the files once for each chunk: reading all of them each time would cost more than sending. */
+    /**
+     * Minimum time between verifications of a snapshot that is being sent. Ratis requests the file list once per chunk, and reading the
+     * whole file each time would cost more than sending it.
+     */
     private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
 
-    /** What a start applies in a moment, a snapshot before the stop is not worth. */
+    /** Minimum number of new entries that justifies a snapshot at shutdown. Fewer are replayed quickly at the next start. */
     static final int FEW_ENTRIES = 2_000;
 
-    /** Snapshots that are due by commands alone keep the writer busy for at most one part in this many. */
+    /** Ratio of pause to write time for snapshots that only the command count triggers. Limits how busy they keep the writer. */
     static final int PAUSE_PER_WRITE_TIME = 20;
 
-    /** Also counts from the start, so that the replay of the log does not compete with writing a state that is already outdated. */
+    /**
+     * Minimum pause before a snapshot that only the command count triggers. Also counts from startup, so that log replay does not compete
+     * with writing a state that is already outdated.
+     */
     static final Duration LEAST_PAUSE = Duration.ofSeconds(5);
 
     private final RaftSettings settings;
@@ -49,7 +55,7 @@ final class BackgroundSnapshots {
     private final SnapshotCandidate candidate;
     private @Nullable SnapshotDirectory directory;
     private @Nullable SnapshotInstall install;
-    private final AtomicLong entriesSince = new AtomicLong(); // counted by the thread of apply alone
+    private final AtomicLong entriesSince = new AtomicLong(); // written only by the apply thread
     private long commandsSince;
     private long bytesSince;
     private long takenAtNanos;
@@ -61,19 +67,19 @@ final class BackgroundSnapshots {
     private volatile boolean suspended;
     private volatile int suspensions;
 
-    /** Registry time of the state in the newest durable one; 0 without one. */
+    /** Registry time of the newest durable snapshot in milliseconds, or 0 if there is none. */
     private final AtomicLong durableTimeMillis = new AtomicLong();
 
     private volatile long writtenInNanos;
 
-    /** Never goes back: Ratis closes a member whose snapshots do. */
+    /** Log index of the newest durable snapshot. Never decreases, because Ratis closes a member whose snapshot index does. */
     private final AtomicLong durableIndex = new AtomicLong(-1);
 
     /**
-     * Snapshots by the thresholds of {@code settings}.
+     * Creates an instance that takes snapshots at the thresholds of {@code settings}.
      *
-     * @param writer runs one task at a time, off the thread of apply
-     * @param onDurable called by the writer when a snapshot is durable
+     * @param writer runs one task at a time, off the apply thread
+     * @param onDurable called on the writer thread when a snapshot is durable
      */
     BackgroundSnapshots(
             RaftSettings settings,
@@ -90,7 +96,7 @@ final class BackgroundSnapshots {
         this.onDurable = onDurable;
     }
 
-    /** Snapshots go here from now on; those of other nodes arrive there. */
+    /** Sets the directory for this node's snapshots, and the installer of snapshots received from the leader. */
     void start(SnapshotDirectory where, SnapshotInstall arrivals) {
         directory = where;
         install = arrivals;
@@ -98,15 +104,15 @@ final class BackgroundSnapshots {
     }
 
     /**
-     * A snapshot of another node is about to replace ours: what is being written loses its place, and no other is begun
-     * until the state is {@linkplain #loaded restored} from it.
+     * Suspends snapshots because a received snapshot is about to replace the local ones. A write in progress becomes obsolete, and no new
+     * one starts until the state is {@linkplain #loaded restored}.
      */
     synchronized void suspend() {
         suspended = true;
         suspensions++;
     }
 
-    /** The state was restored from a snapshot. */
+    /** Resets the counters and resumes snapshots after the state was restored from a snapshot. */
     void loaded(TermIndex position, StateImage image) {
         durableIndex.accumulateAndGet(position.getIndex(), Math::max);
         durableTimeMillis.accumulateAndGet(image.timeMillis(), Math::max);
@@ -118,12 +124,13 @@ final class BackgroundSnapshots {
         suspended = false;
     }
 
-    /** An entry was applied; called on the thread of apply. */
+    /** Counts an applied entry, and starts a snapshot if one is due. Called on the apply thread. */
     void applied(StateImage image, int commands, int bytes) {
         entriesSince.setRelease(entriesSince.getPlain() + 1);
         commandsSince += commands;
         bytesSince += bytes;
-        int suspensionsBefore = suspensions; // before the flag: a suspension from here on is seen by one or the other
+        // Read before the flag, so that either the flag or the counter reveals a concurrent suspension.
+        int suspensionsBefore = suspensions;
         if (writing || suspended) {
             return;
         }
@@ -164,7 +171,7 @@ final class BackgroundSnapshots {
         });
     }
 
-    /** Unless the snapshot has lost its place meanwhile: then that is why. */
+    /** Reports a failed snapshot write as a fatal error, unless a snapshot install or the shutdown explains the failure. */
     private void failed(FaultKind kind, int suspensionsBefore, Exception cause) {
         if (suspensions == suspensionsBefore && !stopped) {
             faults.onFault(kind, "a snapshot cannot be written", cause);
@@ -188,16 +195,17 @@ final class BackgroundSnapshots {
         writtenInNanos = clock.monotonicNanos() - beganAtNanos;
         onDurable.run();
         CompletableFuture<Void> awaited = awaitedBeforeStop;
-        if (awaited != null && entriesSince.getAcquire() < FEW_ENTRIES) { // else it was one that had been under way
+        // otherwise this snapshot was started too early
+        if (awaited != null && entriesSince.getAcquire() < FEW_ENTRIES) {
             awaited.complete(null);
         }
     }
 
     /**
-     * The node is about to stop: what was applied since the last snapshot it would have to apply again, so another is due now,
-     * unless that is little, or the snapshot would take longer than there is time.
+     * Requests a final snapshot before shutdown, to shorten log replay at the next start. Does nothing if few entries were applied since
+     * the last snapshot, or if the last write took longer than {@code time}.
      *
-     * @return completes when it is durable; at once when there is none to wait for
+     * @return a future that completes when the snapshot is durable, or immediately if none is taken
      */
     CompletableFuture<Void> beforeStop(Duration time) {
         if (entriesSince.getAcquire() < FEW_ENTRIES || writtenInNanos > time.toNanos()) {
@@ -209,8 +217,8 @@ final class BackgroundSnapshots {
     }
 
     /**
-     * A snapshot is being sent to another node, which refuses it when it is damaged, and is sent it again for as long as it
-     * is the newest. So it is looked through here as well, and a node that has a damaged one stops.
+     * Verifies in the background a snapshot that is being sent to a follower, and stops the node if the file is damaged. Otherwise the
+     * follower would reject it again and again for as long as it is the newest snapshot.
      */
     void sending(Path file) {
         long nowNanos = clock.monotonicNanos();
@@ -236,22 +244,22 @@ final class BackgroundSnapshots {
         });
     }
 
-    /** The index of the newest durable snapshot; -1 without one. */
+    /** Returns the log index of the newest durable snapshot, or -1 if there is none. */
     long durableIndex() {
         return durableIndex.get();
     }
 
-    /** The registry time of the state in the newest durable snapshot, in milliseconds; 0 without one. */
+    /** Returns the registry time of the newest durable snapshot in milliseconds, or 0 if there is none. */
     long durableTimeMillis() {
         return durableTimeMillis.get();
     }
 
-    /** How long the last snapshot that this process wrote took to become durable; 0 before the first. */
+    /** Returns how long this process took to write and fsync its last snapshot, or 0 if it has written none. */
     long writtenInNanos() {
         return writtenInNanos;
     }
 
-    /** Begins no further snapshot. */
+    /** Prevents further snapshots from starting. */
     void stop() {
         stopped = true;
     }

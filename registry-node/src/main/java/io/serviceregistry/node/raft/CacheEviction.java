@@ -8,22 +8,22 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 
 /**
- * The thread of Ratis that drops what its cache of the log has too much of.
+ * Waits for Ratis' log cache eviction thread to become idle, to avoid a deadlock when the log is closed.
  *
- * <p>Ratis 3.3.0 waits for its end while it holds the lock that this thread may be about to take: then neither comes on, and
- * closing never ends (RATIS-2719). The thread is woken when a segment of the log is closed, which the first entry of a new leader
- * does; so of all moments a leader that hands over and closes right away had chosen the worst.
+ * <p>Ratis 3.3.0 joins that thread while holding a lock that the thread may be about to acquire, so closing never finishes (RATIS-2719).
+ * The thread wakes up when a log segment is closed, which the first entry of a new leader causes. A leader that transfers leadership and
+ * then shuts down is therefore most at risk.
  */
 final class CacheEviction {
     private static final Duration A_MOMENT = Duration.ofMillis(5);
-    private static final int MOMENTS = 200; // it takes microseconds; a second, should it be stuck
+    private static final int MOMENTS = 200; // eviction takes microseconds; wait at most a second
 
     private CacheEviction() {}
 
     /**
-     * Waits until a member's thread waits for work, for a second at most.
+     * Waits until the member's cache eviction thread is idle, for at most one second.
      *
-     * @param willBeWoken whether an entry is about to come that closes a segment
+     * @param willBeWoken whether an entry that closes a segment is about to arrive
      */
     static void awaitIdle(RaftGroupMemberId member, BooleanSupplier willBeWoken) {
         Optional<Thread> thread = Thread.getAllStackTraces().keySet().stream()
@@ -31,14 +31,14 @@ final class CacheEviction {
                 .findFirst();
         int moments = 0;
         do {
-            LockSupport.parkNanos(A_MOMENT.toNanos()); // it may have been woken and not run yet
+            LockSupport.parkNanos(A_MOMENT.toNanos()); // the thread may be signalled but not yet running
             moments++;
         } while (moments < MOMENTS
                 && (willBeWoken.getAsBoolean()
                         || thread.filter(CacheEviction::isBusy).isPresent()));
     }
 
-    /** Idle it waits for a signal; else it runs, waits for a lock, or has ended. */
+    /** Returns whether the eviction thread is running or waiting for a lock. When idle, it waits on a condition. */
     private static boolean isBusy(Thread thread) {
         return thread.isAlive() && !(LockSupport.getBlocker(thread) instanceof Condition);
     }

@@ -6,22 +6,21 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.Timestamp;
 
 /**
- * The time for which this node is a candidate without a break, looked at from a moment within it. Ratis tells only whether it is one, and
- * for how long: one that was a follower in between is in another campaign, and a thread of the former one must not take it for its
- * own. Thread-safe.
+ * One uninterrupted period in which this node is a Raft candidate. Ratis reports only the current role and its age. A node that was a
+ * follower in between is in a new period, which a thread of the earlier one must not mistake for its own. Thread-safe.
  */
 final class Campaign {
     private final RaftServer.Division division;
     private final Timestamp seen = Timestamp.currentTime();
 
-    /** The one that is on, if there is one. */
+    /** Captures the current candidacy period, if the node is a candidate. */
     Campaign(RaftServer.Division division) {
         this.division = division;
     }
 
-    /** Once false it stays so. */
+    /** Returns whether the node has been a candidate ever since this object was created. Once false, it stays false. */
     boolean isOn() {
-        long sinceSeenMillis = seen.elapsedTimeMs(); // first: the role gets older meanwhile
+        long sinceSeenMillis = seen.elapsedTimeMs(); // read first, because the role keeps aging
         RoleInfoProto role = division.getInfo().getRoleInfoProto();
         return role.getRole() == RaftPeerRole.CANDIDATE && role.getRoleElapsedTimeMs() >= sinceSeenMillis;
     }

@@ -6,15 +6,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Whether this node stands for election. It does, unless there is an objection. Thread-safe, never blocks.
+ * Controls whether this node may start elections, which it may by default. Thread-safe, never blocks.
  *
- * <p>A node under an objection votes, follows and replicates as before. One that leads goes on leading: whoever objects hands
- * leadership over. An objection is not kept across a restart.
+ * <p>An ineligible node still votes, follows and replicates. If it is the leader it stays the leader, so the caller must transfer
+ * leadership. The setting does not survive a restart.
  *
- * <p>Ratis is told in the background, and told again until it has listened: it refuses while it starts. A node that would
- * have stood for election meanwhile is a candidate without a campaign (so says its role) until it hears from a leader, or from a
- * candidate of a later term: withdrawing the objection does not start a campaign by itself. Should every node of a
- * cluster get there, one of them must be started again.
+ * <p>Ratis is updated asynchronously, with retries, because it rejects the request while it starts. If the election timeout expires while
+ * elections are paused, the node has the candidate role but requests no votes until it receives a message from a leader or from a candidate
+ * of a later term. Making it eligible again does not start an election. If all nodes of a cluster reach that state, one of them must be
+ * restarted.
  */
 final class Candidacy {
     static final long TELL_AGAIN_MILLIS = 200;
@@ -26,26 +26,26 @@ final class Candidacy {
     private boolean telling;
 
     /**
-     * No objection yet.
+     * Creates an instance for a node that is eligible for election.
      *
-     * @param tellRatis pauses elections with true, resumes them with false; completes exceptionally when refused
+     * @param tellRatis pauses elections if passed true and resumes them otherwise; completes exceptionally if Ratis rejects the request
      */
     Candidacy(Function<Boolean, CompletableFuture<?>> tellRatis, ScheduledExecutorService timer) {
         this.tellRatis = tellRatis;
         this.timer = timer;
     }
 
-    /** Whether it stands for election: no objection holds, nor is one on its way to Ratis or back. */
+    /** Returns whether this node may start elections: they are neither disabled nor paused in Ratis, and no change is pending. */
     synchronized boolean stands() {
         return !objected && !paused && !telling;
     }
 
-    /** From now on this node does not stand for election. */
+    /** Stops this node from starting elections. */
     void object() {
         want(true);
     }
 
-    /** The objection, if there is one, does not hold any more. */
+    /** Allows this node to start elections again. */
     void withdraw() {
         want(false);
     }
@@ -74,7 +74,7 @@ final class Candidacy {
                 }
             }
             if (failure == null) {
-                settle(); // the objection may have come or gone meanwhile
+                settle(); // the setting may have changed meanwhile
             } else {
                 var again = timer.schedule(this::settle, TELL_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
             }

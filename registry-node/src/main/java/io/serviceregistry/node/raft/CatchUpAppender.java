@@ -13,17 +13,17 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis' appender, changed so that a follower catches up over a slow link, by snapshot or by log.
+ * A Ratis log appender that lets a follower catch up over a slow link, by snapshot or by log.
  *
  * <p>Snapshots go through a {@link SnapshotSender}. For the log, Ratis 3.3.0 sends batches of 4 MB and blocks while the stream is
  * congested. It sends no heartbeats meanwhile, so the follower appears unresponsive and loses its connection. After the request timeout
  * Ratis also assumes that a batch has arrived, learns from a heartbeat that it has not, and sends it again. This appender sends small
  * batches, sends only heartbeats while the stream is congested, and treats a batch as pending while {@link AppendStream} does.
  *
- * <p>Used by the appender's thread; {@link #getWaitTimeMs} may be called by any.
+ * <p>Confined to the appender's thread, except that any thread may call {@link #getWaitTimeMs}.
  */
 class CatchUpAppender extends GrpcLogAppender {
-    /** Less than a second at 1.5 Mbit/s. A larger entry is sent alone. */
+    /** Maximum size of a batch of entries, which takes less than a second at 1.5 Mbit/s. A larger entry is sent alone. */
     private static final int MAX_BATCH_BYTES = 128 << 10;
 
     /** The interval at which Ratis itself polls a congested stream. */
@@ -82,7 +82,10 @@ class CatchUpAppender extends GrpcLogAppender {
         return batch;
     }
 
-    /** Ratis would retry for ever if a segment is damaged. A purge, a truncation and an interrupt also fail a read, but harmlessly. */
+    /**
+     * Builds the next append request, and reports a damaged log segment as a fatal error, because Ratis would retry forever. Reads that
+     * fail because of a purge, a truncation or an interrupt are harmless and not reported.
+     */
     private @Nullable AppendEntriesRequestProto readEntries(long callId, boolean heartbeat) throws RaftLogIOException {
         long first = getFollower().getNextIndex();
         try {

@@ -14,16 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows Ratis a chunk of a snapshot only when the one before it was taken.
+ * Passes a snapshot chunk to Ratis only if the previous chunk was accepted.
  *
- * <p>Ratis 3.3.0 refuses others itself, but has then already counted an install that it never counts as done ({@code
- * SnapshotInstallationHandler.checkAndInstallSnapshot}, {@code FollowerState.outstandingOp}). While the count is not zero a
- * follower calls no election: it would never stand again. Leaders send a few chunks ahead, so each failure of one is followed by such
- * ones, and a leader that begins anew may be overtaken by what is left of its former try.
+ * <p>Ratis 3.3.0 rejects out-of-order chunks itself, but only after incrementing a count of outstanding operations that it then never
+ * decrements ({@code SnapshotInstallationHandler.checkAndInstallSnapshot}, {@code FollowerState.outstandingOp}). While that count is not
+ * zero, the follower never starts an election. Such chunks follow every failed chunk, because leaders pipeline them. Leftover chunks of an
+ * earlier attempt can also arrive after a leader has restarted a transfer.
  *
- * <p>A {@link SnapshotTransfer} may continue on a new call. If it repeats a chunk there, the rejection names the chunk that is expected.
- * After any other rejection the leader sends the snapshot again from the beginning. To stand behind {@link TermOrderGuard}, which lets
- * one chunk in at a time.
+ * <p>A {@link SnapshotTransfer} may resume on a new call. If it repeats a chunk there, the rejection names the expected chunk. After any
+ * other rejection the leader resends the snapshot from the start. Must run inside {@link TermOrderGuard}, which admits one chunk at a time.
  */
 final class ChunkOrder implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkOrder.class);
@@ -32,10 +31,10 @@ final class ChunkOrder implements ServerInterceptor {
 
     private record Expected(String requestId, int index) {}
 
-    /** The next chunk of the transfer whose first chunk came last; null if Ratis has failed to take one. */
+    /** The next expected chunk of the most recently started transfer; null if Ratis has failed to accept a chunk. */
     private volatile @Nullable Expected expected;
 
-    /** Returns the index of the chunk that the trailers of a rejection ask for, or 0 if they name none. */
+    /** Returns the index of the expected chunk from the trailers of a rejection, or 0 if they contain none. */
     static int expectedChunk(@Nullable Metadata trailers) {
         String index = trailers == null ? null : trailers.get(EXPECTED_CHUNK);
         return index == null ? 0 : Integer.parseInt(index);
@@ -99,7 +98,7 @@ final class ChunkOrder implements ServerInterceptor {
         return false;
     }
 
-    /** Knows whether the call was closed, which Ratis does when it has not taken a chunk. */
+    /** Records whether the call was closed, which Ratis does when it rejects a chunk. */
     private static final class Answered<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private volatile boolean closed;
 

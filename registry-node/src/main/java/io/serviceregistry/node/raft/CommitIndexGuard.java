@@ -14,7 +14,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  * <p>If a request has no previous entry, Ratis 3.3.0 calculates as if the previous index were 0 instead of -1 ({@code
  * ServerImplUtils.effectiveCommitIndex}). Such a heartbeat commits the follower's entry 0, and an append of the entries 0 to n commits
  * its entry n + 1, whichever leader wrote them. A node that led briefly in the first election then considers its own entry 0 committed,
- * and rejects the leader's for ever.
+ * and rejects the leader's forever.
  *
  * <p>Followers apply the limit to what they receive, and leaders to what they send, so that either may run an older version. Stateless.
  */
@@ -39,7 +39,7 @@ final class CommitIndexGuard implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             @Override
-            @SuppressWarnings("unchecked") // a request of the same type
+            @SuppressWarnings("unchecked") // the replacement has the same message type
             public void onMessage(Q message) {
                 super.onMessage(message instanceof AppendEntriesRequestProto append ? (Q) limit(append) : message);
             }

@@ -36,7 +36,9 @@ final class ConfigurationFile {
     private final Path snapshots;
     private @Nullable LogEntryProto newest;
 
-    /** @param group the directory of the Raft group, which need not exist yet */
+    /**
+     * @param group the directory of the Raft group, which need not exist yet
+     */
     ConfigurationFile(Path group) {
         this.file = group.resolve("current").resolve("raft-meta.conf");
         this.copy = file.resolveSibling("raft-meta.conf.copy");
@@ -98,7 +100,10 @@ final class ConfigurationFile {
         write(received, configuration);
     }
 
-    /** Ratis has tried to write this configuration. On return, the file durably holds it or a later one. */
+    /**
+     * Repairs the file after Ratis has tried to write {@code configuration}. On return, the file durably holds that configuration or a
+     * later one.
+     */
     synchronized void afterWrite(LogEntryProto configuration) throws IOException {
         LogEntryProto expected =
                 newest == null || configuration.getIndex() >= newest.getIndex() ? configuration : newest;
@@ -131,7 +136,7 @@ final class ConfigurationFile {
                 && SnapshotDirectory.files(snapshots).stream().anyMatch(each -> SnapshotDirectory.index(each) >= index);
     }
 
-    /** Returns empty if the file is missing or holds no configuration. */
+    /** Returns the stored configuration, or empty if the file is missing or holds none. */
     private static Optional<LogEntryProto> read(Path path) throws IOException {
         try {
             return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(path)))

@@ -41,7 +41,7 @@ final class DuplicateAppendGuard implements ServerInterceptor {
         Map<Long, Long> lastIndexByCallId = new ConcurrentHashMap<>();
         ServerCall<Q, A> replies = new SimpleForwardingServerCall<>(call) {
             @Override
-            @SuppressWarnings("unchecked") // a reply of the same type
+            @SuppressWarnings("unchecked") // the replacement has the same message type
             public void sendMessage(A message) {
                 if (message instanceof AppendEntriesReplyProto reply && reply.getIsHearbeat()) {
                     Long lastIndex =
@@ -54,7 +54,7 @@ final class DuplicateAppendGuard implements ServerInterceptor {
         };
         return new SimpleForwardingServerCallListener<>(next.startCall(replies, headers)) {
             @Override
-            @SuppressWarnings("unchecked") // a request of the same type
+            @SuppressWarnings("unchecked") // the replacement has the same message type
             public void onMessage(Q message) {
                 if (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0) {
                     TermIndex last = TermIndex.valueOf(append.getEntries(append.getEntriesCount() - 1));
@@ -72,7 +72,10 @@ final class DuplicateAppendGuard implements ServerInterceptor {
         };
     }
 
-    /** A log that contains the last entry of a request contains all of them (Raft's log matching property). */
+    /**
+     * Returns whether the log already contains the request's entries, followed by a configuration entry. By Raft's log matching property it
+     * is enough to check the last entry.
+     */
     private boolean isDuplicateBeforeConfiguration(TermIndex last) {
         RaftServer.Division member = division.get();
         try {

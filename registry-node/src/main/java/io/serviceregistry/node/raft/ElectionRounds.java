@@ -7,12 +7,12 @@ import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a candidate ask for votes once, until it has asked whether there would be any.
+ * Allows a candidate only one round of vote requests per pre-vote.
  *
- * <p>Ratis 3.3.0 skips the pre-vote in every round of an election that was ordered, not in the first alone ({@code
- * LeaderElection.skipPreVote}): a candidate that gets no answers raises its term each time, and deposes a healthy leader with each
- * question that gets through. No call ends a candidacy, but a round in which nobody can be asked does: the candidate follows again, and
- * its next election begins with a pre-vote. Thread-safe.
+ * <p>In a forced election, Ratis 3.3.0 skips the pre-vote in every round, not only in the first ({@code LeaderElection.skipPreVote}). A
+ * candidate that gets no responses raises its term in each round, and deposes a healthy leader with every request that gets through. Ratis
+ * has no call to cancel a candidacy, but a round in which no request can be sent has that effect: the candidate becomes a follower, and its
+ * next election starts with a pre-vote. Thread-safe.
  */
 final class ElectionRounds {
     private final RaftServer server;
@@ -24,7 +24,7 @@ final class ElectionRounds {
         this.server = server;
     }
 
-    /** Whether this request may be sent; the same for all voters of a round. */
+    /** Returns whether the vote request may be sent. The result is the same for all voters of a round. */
     synchronized boolean allow(RequestVoteRequestProto request) throws IOException {
         if (request.getPreVote()) {
             asked = null;
@@ -36,6 +36,6 @@ final class ElectionRounds {
             asked = new Campaign(server.getDivision(
                     ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId())));
         }
-        return allowed && request.getCandidateTerm() == term; // nobody waits for answers of an earlier round
+        return allowed && request.getCandidateTerm() == term; // requests of earlier rounds are obsolete
     }
 }

@@ -3,17 +3,17 @@ package io.serviceregistry.node.raft;
 import io.serviceregistry.node.core.command.Entry;
 
 /**
- * How an entry of the log is taken before it is applied. A node takes each as it is logged; only tests read anything else
- * into it, to show what the checks in apply are for. Called by the thread of apply.
+ * A test hook that alters a log entry before it is applied, to show that the checks during apply are needed. Production applies entries
+ * unchanged. Called on the apply thread.
  */
 interface EntryReading {
-    /** What production does. */
+    /** Leaves entries unchanged. Used in production. */
     EntryReading AS_LOGGED = (term, entry) -> entry;
 
     /**
-     * The entry to apply.
+     * Returns the entry to apply.
      *
-     * @param term the term under which it is in the log
+     * @param term the Raft term of the entry in the log
      */
     Entry read(long term, Entry entry);
 }

@@ -15,9 +15,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/** Looks at whom each message of Raft is from and for, and ends a call at the first message that is refused. */
+/** Base class of interceptors that check the sender or recipient of each Raft message, and close the call at the first rejected one. */
 abstract class EnvelopeGuard implements ServerInterceptor {
-    /** Why a message that came by this connection is not taken. */
+    /** Returns the status with which to reject a message on this connection, or empty to accept it. */
     abstract Optional<Status> findRefusal(RaftRpcRequestProto envelope, Attributes connection);
 
     @Override
@@ -48,7 +48,7 @@ abstract class EnvelopeGuard implements ServerInterceptor {
         };
     }
 
-    /** Of each request of the one service that {@link NodePortGuard} lets through. */
+    /** Returns the header of a Raft request. Covers every request type of the only service that {@link NodePortGuard} allows. */
     private static Optional<RaftRpcRequestProto> envelope(Object message) {
         if (message instanceof AppendEntriesRequestProto append) {
             return Optional.of(append.getServerRequest());

@@ -12,21 +12,22 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Keeps a chunk of a snapshot that comes late from taking a change of members back.
+ * Prevents a delayed snapshot chunk from reverting a membership change.
  *
- * <p>Each chunk carries the members that its leader had when it was sent. Ratis 3.3.0 adopts and stores them whatever it makes of the
- * chunk, even when it has refused its sender ({@code SnapshotInstallationHandler.installSnapshotImpl}). The node would then count
- * majorities among former members, and could lead beside the real leader.
+ * <p>Each chunk carries the leader's configuration at the time of sending. Ratis 3.3.0 adopts and stores that configuration regardless of
+ * the chunk's outcome, even if it has rejected the sender ({@code SnapshotInstallationHandler.installSnapshotImpl}). The node would then
+ * count majorities among former members, and could become a second leader.
  *
- * <p>A chunk is late when its term is over, or when its leader has told of later members on another stream. It goes on without its
- * members. A term that rises after the look does no harm: the chunk might as well have come a moment earlier.
+ * <p>A chunk is stale if its term is over, or if its leader has sent a later configuration on another stream. A stale chunk is passed on
+ * without its configuration. It is harmless if the term rises after the check, because the chunk could as well have arrived a moment
+ * earlier.
  *
- * <p>To stand behind {@link TermOrderGuard}, which lets chunks and entries in one at a time. Thread-safe.
+ * <p>Must run inside {@link TermOrderGuard}, which admits chunks and entries one at a time. Thread-safe.
  */
 final class LateChunks implements ServerInterceptor {
     private final LongSupplier currentTerm;
 
-    /** Of the newest members that were told: the term of the leader that told them, and their place in its log. */
+    /** The newest configuration received: the term of the leader that sent it, and its index in that leader's log. */
     private TermIndex newest = TermIndex.valueOf(0, 0);
 
     LateChunks(LongSupplier currentTerm) {
@@ -38,7 +39,7 @@ final class LateChunks implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             @Override
-            @SuppressWarnings("unchecked") // a message of the same type
+            @SuppressWarnings("unchecked") // the replacement has the same message type
             public void onMessage(Q message) {
                 if (message instanceof AppendEntriesRequestProto append) {
                     for (LogEntryProto entry : append.getEntriesList()) {
@@ -62,7 +63,7 @@ final class LateChunks implements ServerInterceptor {
                 || !note(chunk.getLeaderTerm(), chunk.getLastRaftConfigurationLogEntryProto());
     }
 
-    /** False when newer members were told before. */
+    /** Records a received configuration. Returns false if a newer one was received before. */
     private synchronized boolean note(long leaderTerm, LogEntryProto members) {
         TermIndex told = TermIndex.valueOf(leaderTerm, members.getIndex());
         boolean isNewest = told.compareTo(newest) >= 0;

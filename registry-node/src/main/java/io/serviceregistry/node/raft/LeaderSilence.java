@@ -6,26 +6,26 @@ import java.util.Collection;
 import java.util.random.RandomGenerator;
 
 /**
- * When a follower has heard nothing from its leader for long enough to call an election: for a time between the two election
- * timeouts, another one for each silence.
+ * Determines when a follower has had no contact with its leader for long enough to start an election. The timeout lies between the minimum
+ * and maximum election timeouts, and is drawn again after each contact.
  *
- * <p>Followers take turns. The time between the timeouts is parted among them, and each calls at a random moment of the first
- * quarter of its own part: the first calls soon, and no two call at once, so that votes are not split. When the first is dead
- * too, or behind, the next is due. Turns need not be agreed on: without them followers would only call more often at once.
+ * <p>That range is divided into one slot per follower, and each follower picks a random time in the first quarter of its slot. So the first
+ * follower starts soon, and no two start at once and split the vote. If the first is also down or lags behind, the next one follows.
+ * Followers need not agree on the slots: disagreement only makes simultaneous elections more likely.
  *
- * <p>The caller sleeps until shortly before the silence can be too long ({@link #untilNextLook}), and polls from then on. That last part
- * is never skipped, however late the caller wakes: after a pause of all nodes, the leader's next heartbeat arrives within it.
+ * <p>The caller sleeps until shortly before the timeout can expire ({@link #untilNextLook}), and then polls. The polling phase is never
+ * skipped, however late the caller wakes up, so that after a pause of all nodes the leader's next heartbeat arrives within it.
  *
- * <p>Who was stopped or got no processor has not listened, and begins anew. Confined to one thread.
+ * <p>The timer restarts if this process was suspended or starved of CPU. Confined to one thread.
  */
 final class LeaderSilence {
-    /** Looks that come so much later than planned tell of a pause of this process. */
+    /** A poll that is late by more than this indicates that the process was paused. */
     private static final long PAUSED_NANOS = Duration.ofMillis(300).toNanos();
 
     private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
     private static final int RANDOM_PART = 4;
 
-    /** The caller polls for this fraction of the shortest timeout before an election is due. */
+    /** The caller polls during the last 1/n of the minimum election timeout before an election is due. */
     private static final int POLLED_PART = 5;
 
     private final Clock clock;
@@ -47,16 +47,16 @@ final class LeaderSilence {
         beginAnew();
     }
 
-    /** Listens from now on, as after an attempt: the next is as far away as the first. */
+    /** Restarts the election timer with a full timeout, for example after an election attempt. */
     void beginAnew() {
         plannedNanos = clock.monotonicNanos();
         sleeping = false;
         listenFrom(plannedNanos);
     }
 
-    /** From the next silence on this follower takes its turn among all of them, in the order of their ids. */
+    /** Assigns this follower its time slot by the order of the follower ids. Takes effect when the timer next restarts. */
     void takeTurn(String follower, Collection<String> followers) {
-        if (followers.contains(follower)) { // else it is no voter, and calls no election
+        if (followers.contains(follower)) { // a non-voter starts no elections
             turn = (int) followers.stream()
                     .filter(other -> other.compareTo(follower) < 0)
                     .count();
@@ -64,7 +64,7 @@ final class LeaderSilence {
         }
     }
 
-    /** One look: true when an election is due. */
+    /** Polls the timer, and returns whether an election is due. */
     boolean isTooLong(Duration sinceHeard) {
         long now = clock.monotonicNanos();
         if (now - plannedNanos > PAUSED_NANOS) {
@@ -83,7 +83,7 @@ final class LeaderSilence {
         return now - listeningSinceNanos >= bearableNanos;
     }
 
-    /** Plans the next look, and returns the time until then. */
+    /** Plans the next poll of the timer, and returns the delay until then. */
     Duration untilNextLook() {
         long now = clock.monotonicNanos();
         long leftNanos = listeningSinceNanos + bearableNanos - now;

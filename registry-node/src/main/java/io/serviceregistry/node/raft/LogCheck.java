@@ -11,10 +11,10 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the log and the newest snapshot before Ratis does, and determines which part of them is usable. Changes nothing;
- * {@link StorageRecovery} acts on the result.
+ * Reads the log and the newest snapshot before Ratis does, and determines which part of them is usable. Read-only; {@link StorageRecovery}
+ * acts on the result.
  *
- * <p>Ratis does not notice that the last entries are gone, nor that the log begins after the snapshot. It also deletes purged segments
+ * <p>Ratis does not detect that the last entries are missing, nor a gap between the snapshot and the log. It also deletes purged segments
  * from the newest to the oldest, so a crash can leave a harmless gap below the snapshot.
  */
 final class LogCheck {
@@ -43,7 +43,7 @@ final class LogCheck {
         LogCheck check = new LogCheck();
         check.readSnapshots(group.resolve("sm"), preload);
         check.readSegments(LogSegments.in(group.resolve("current")), term);
-        // Entries of a later leader rightly replace acknowledged entries that were not committed.
+        // A later leader may legitimately replace acknowledged entries that were not committed.
         long acknowledgedIndex = check.end.getTerm() > acknowledged.term() ? -1 : acknowledged.index();
         check.requireUpTo(Math.max(committed.index(), acknowledgedIndex));
         return check;
@@ -106,7 +106,7 @@ final class LogCheck {
         }
     }
 
-    /** The snapshot covers the segments so far, and Ratis cannot continue from them. */
+    /** Discards the segments found so far, because the snapshot covers them and Ratis cannot continue from them. */
     private void dropUsable() {
         usable.forEach(scan ->
                 (scan.isIntact() ? obsolete : unusable).add(scan.segment().file()));
@@ -126,7 +126,7 @@ final class LogCheck {
                 + scan.lastIndex();
     }
 
-    /** Returns what is wrong, for an operator; empty if nothing is. */
+    /** Returns descriptions of the problems found, for an operator; empty if the files are intact. */
     List<String> problems() {
         return List.copyOf(problems);
     }
@@ -158,13 +158,13 @@ final class LogCheck {
         return formerEnd == null || formerEnd.getIndex() > end.getIndex();
     }
 
-    /** Returns a position that the log did not exceed before the damage, or null if that cannot be told. */
+    /** Returns an upper bound of the log's last position before the damage, or null if it is unknown. */
     @Nullable
     TermIndex formerEnd() {
         return formerEnd;
     }
 
-    /** Returns whether the only problem is an unacknowledged write that a power cut interrupted. */
+    /** Returns whether the only problem is an unacknowledged write that a power loss interrupted. */
     boolean isTornWrite() {
         SegmentScan last = toTruncate();
         return problems.size() == 1

@@ -9,11 +9,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 import org.jspecify.annotations.Nullable;
 
-/** The records of a log segment as Ratis writes them: the entry's length as a varint, the entry, and a CRC-32C of both. */
+/** Parses the records of a Ratis log segment: the entry's length as a varint, the entry, and a CRC-32C of both. */
 final class LogRecords {
     static final int CHECKSUM_BYTES = Integer.BYTES;
 
-    /** Enough for {@link RatisProperties#LARGEST_ENTRY}. */
+    /** Maximum size of a record's varint length prefix, enough for the largest entry. */
     static final int MAX_LENGTH_BYTES = 4;
 
     /** The generator polynomial of CRC-32C, least significant bit first. */

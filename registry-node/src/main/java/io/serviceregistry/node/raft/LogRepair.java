@@ -33,7 +33,9 @@ public final class LogRepair {
     private final AtomicBoolean hasBarrier = new AtomicBoolean();
     private int ticksWithoutLeader;
 
-    /** @param disk may block on the disk */
+    /**
+     * @param disk executor for tasks that block on disk I/O
+     */
     public LogRepair(RatisNode raft, Writes writes, Views views, Executor disk, FaultHandler faults) {
         this.raft = raft;
         this.writes = writes;
@@ -42,7 +44,7 @@ public final class LogRepair {
         this.faults = faults;
     }
 
-    /** To be called once a second, by one thread. Does not block. */
+    /** Advances a pending log repair. Must be called once a second, by one thread. Does not block. */
     public void tick() {
         if (!raft.isRepairing()) {
             return;

@@ -24,17 +24,17 @@ import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * Builds the newest state that the files of a stopped member yield: the newest readable snapshot, and all entries that follow it without
- * a gap, committed or not. Entries after a gap are left out, because their lease ids and preconditions depend on the missing ones.
+ * Rebuilds the newest possible state from the files of a stopped member: the newest readable snapshot, and all entries that follow it
+ * without a gap, committed or not. Entries after a gap are left out, because their lease ids and preconditions depend on the missing ones.
  *
- * <p>Changes nothing on the disk. Blocks.
+ * <p>Read-only. Blocks on disk I/O.
  */
 public final class LogSalvage {
     /**
      * The salvaged state.
      *
      * @param committedIndex the highest index that the files prove committed; above that of the image if entries are lost
-     * @param warnings what was damaged or missing, one line each
+     * @param warnings one line for each damaged or missing part
      */
     public record Result(StateImage image, long committedIndex, List<String> warnings) {}
 
@@ -51,10 +51,10 @@ public final class LogSalvage {
     private LogSalvage() {}
 
     /**
-     * Reads the files of a member.
+     * Salvages the state from the files of a member.
      *
-     * @param storageDir as in {@link RaftSettings}
-     * @throws DamagedLogException if they yield no state at all
+     * @param storageDir the directory of the Raft log and snapshots
+     * @throws DamagedLogException if the files yield no state at all
      * @throws UnknownCommandException if a newer version wrote the log
      */
     public static Result of(Path storageDir, String clusterId) throws IOException {
@@ -110,7 +110,10 @@ public final class LogSalvage {
         }
     }
 
-    /** A damaged survivor that was restarted has cut its log, and waits for a leader that will never come. */
+    /**
+     * Replays the segments that an unfinished repair moved aside. A damaged survivor that was restarted has truncated its log, and waits
+     * for a leader that cannot be elected.
+     */
     private void replayRemoved(Repairs repairs) throws IOException {
         Path directory = repairs.findNewestDirectory().orElse(null);
         if (directory == null) {
@@ -134,7 +137,7 @@ public final class LogSalvage {
             SalvagedSegment entries = new SalvagedSegment(file, warnings::add);
             for (LogEntryProto logged = entries.next(); logged != null; logged = entries.next()) {
                 lastSeenIndex = Math.max(lastSeenIndex, logged.getIndex());
-                // A lower term marks an entry of a deposed leader that an installed snapshot has overtaken.
+                // An entry with a lower term is from a deposed leader, and superseded by an installed snapshot.
                 if (logged.getIndex() == index + 1 && logged.getTerm() >= term) {
                     apply(logged);
                 }

@@ -16,21 +16,21 @@ import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.util.SizeInBytes;
 
-/** The files of a log that no server has open, as Ratis names and writes them. Reads, and changes nothing. */
+/** Lists and reads the segment files of a Ratis log that no server has open. Read-only. */
 final class LogSegments {
-    /** As Ratis names them; an open one may have a suffix. */
+    /** Ratis' file names for log segments. The name of an open segment may have a suffix. */
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_(\\d+)(?:\\..*)?|(\\d+)-(\\d+))");
 
     /**
-     * One file.
+     * A log segment file.
      *
-     * @param last the index of its last entry by its name; one before the first when it is open
+     * @param last the index of the last entry according to the file name; {@code first - 1} if the segment is open
      */
     record Segment(Path file, long first, long last, boolean open) {}
 
     private LogSegments() {}
 
-    /** The files in a directory, by their first entries; none when there is no directory. */
+    /** Returns the segments in a directory ordered by first index, or an empty list if the directory does not exist. */
     static List<Segment> in(Path directory) throws IOException {
         List<Segment> segments = new ArrayList<>();
         if (Files.isDirectory(directory)) {
@@ -59,7 +59,7 @@ final class LogSegments {
         return closed;
     }
 
-    /** A term or an index in the name of a segment or a snapshot. */
+    /** Parses a term or an index from the file name of a segment or snapshot. */
     static long numberIn(Path file, String digits) throws DamagedLogException {
         try {
             return Long.parseLong(digits);
@@ -69,10 +69,10 @@ final class LogSegments {
     }
 
     /**
-     * The segments behind the last gap, if a snapshot covers all that is before them.
+     * Returns the segments after the last gap in the log, provided that a snapshot covers all entries before them.
      *
-     * @param snapshotIndex of the newest snapshot; -1 without one
-     * @throws DamagedLogException if it does not
+     * @param snapshotIndex the index of the newest snapshot, or -1 if there is none
+     * @throws DamagedLogException if the snapshot does not cover a gap
      */
     static List<Segment> withoutPurged(List<Segment> segments, long snapshotIndex) throws DamagedLogException {
         int from = 0;
@@ -91,10 +91,10 @@ final class LogSegments {
     }
 
     /**
-     * Reads a segment to its end and returns the index of its last entry.
+     * Reads a segment to its end, and returns the index of its last entry.
      *
-     * @param entries told of each, in order; an {@link UncheckedIOException} of its own ends the reading
-     * @throws DamagedLogException when it is not whole
+     * @param entries receives each entry in order; may throw {@link UncheckedIOException} to abort
+     * @throws DamagedLogException if the segment is damaged or incomplete
      */
     static long read(Segment segment, SizeInBytes largestEntry, Consumer<LogEntryProto> entries)
             throws DamagedLogException {
@@ -119,7 +119,7 @@ final class LogSegments {
                         entries.accept(entry);
                     });
         } catch (UncheckedIOException e) {
-            throw e; // the reader's own: Ratis throws none
+            throw e; // thrown by the consumer, never by Ratis
         } catch (IOException | RuntimeException e) {
             throw new DamagedLogException(
                     segment.file() + " is damaged behind entry " + (next[0] - 1) + ": " + e.getMessage(), e);

@@ -13,22 +13,21 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * The least that this node's log and snapshots must hold when it starts: how far they held, durably and committed, when
- * this was last written.
+ * A file that records how far this node's log was durable and committed. At startup, the log and snapshots must reach at least that far.
  *
- * <p>A damaged log may look like a shorter one: Ratis takes an entry whose length points beyond the end of its file for one
- * that was never finished, and drops it with all that follow. A node that starts so has forgotten what it acknowledged.
- * What was committed is never taken back, so a node that has less than the mark is damaged, whatever the reason.
+ * <p>A damaged log can resemble a shorter one: Ratis treats an entry whose length points beyond the end of the file as an unfinished write,
+ * and drops it with all later entries. The node would then have lost entries that it acknowledged. Committed entries are never removed, so
+ * a log that ends below the mark is damaged, regardless of the cause.
  *
- * <p>The file is two copies of one record, written by turns: a write that is cut off costs the older of the two marks, and
- * so does damage to one copy. Thread-safe.
+ * <p>The file holds two copies of one record, which are written alternately. After a torn write or damage to one copy, the previous mark is
+ * still available. Thread-safe.
  *
  * <pre>
- * record   magic (8 bytes), term (8), index (8), CRC-32C of these (4); the second copy begins at byte 512
+ * record   magic (8 bytes), term (8), index (8), CRC-32C of these (4); the second copy starts at byte 512
  * </pre>
  */
 final class LowWaterMark {
-    /** A place in the log, and the term the node was in: each never goes back. */
+    /** A log index and the node's term at that time. Neither decreases in the low-water mark. */
     record Mark(long term, long index) implements Comparable<Mark> {
         static final Mark NONE = new Mark(0, -1);
 
@@ -40,9 +39,9 @@ final class LowWaterMark {
         }
     }
 
-    private static final long MAGIC = 0x89_52_45_47_4C_4F_57_4DL; // "REGLOWM" behind a byte that no text has
+    private static final long MAGIC = 0x89_52_45_47_4C_4F_57_4DL; // a non-text byte, then "REGLOWM"
     private static final int RECORD_BYTES = 3 * Long.BYTES + Integer.BYTES;
-    static final int COPY_BYTES = 512; // a sector: the two copies are never part of one write
+    static final int COPY_BYTES = 512; // one sector, so that a write never touches both copies
 
     private final Path file;
     private Mark mark;
@@ -55,9 +54,9 @@ final class LowWaterMark {
     }
 
     /**
-     * The mark in a file; {@link Mark#NONE} when there is no file yet, which is then made.
+     * Opens the mark file, and creates it with {@link Mark#NONE} if it does not exist.
      *
-     * @throws DamagedLogException when neither copy is whole
+     * @throws DamagedLogException if neither copy is intact
      */
     static LowWaterMark open(Path file) throws IOException {
         if (Files.notExists(file)) {
@@ -73,7 +72,7 @@ final class LowWaterMark {
         return new LowWaterMark(file, mark, first.filter(mark::equals).isPresent() ? 1 : 0);
     }
 
-    /** Returns empty if the file is missing or has no intact copy. Changes nothing. */
+    /** Returns the stored mark, or empty if the file is missing or has no intact copy. Read-only. */
     static Optional<Mark> read(Path file) throws IOException {
         return copies(file).max(Comparator.naturalOrder());
     }
@@ -94,12 +93,11 @@ final class LowWaterMark {
         StoredFiles.forceDirectoryOf(file);
     }
 
-    /** Where the node has been. */
     synchronized Mark mark() {
         return mark;
     }
 
-    /** Raises the mark; on return it survives a loss of power. A lower one changes nothing. */
+    /** Raises the mark and fsyncs it. A lower term or index is ignored. */
     synchronized void raise(Mark to) throws IOException {
         Mark higher = new Mark(Math.max(mark.term(), to.term()), Math.max(mark.index(), to.index()));
         if (!higher.equals(mark)) {

@@ -7,10 +7,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Raises the {@link LowWaterMark} to what this node holds now; run again and again, it is behind by one round at most.
+ * A periodic task that raises the {@link LowWaterMark} to the highest index that is both committed and fsynced on this node. The mark lags
+ * by at most one period.
  *
- * <p>What is committed and on the disk of this node is never taken back by Raft: a later leader has it too. Entries that
- * are on the disk but not committed may be, so they do not count; nor does a term before it is written.
+ * <p>Raft never removes such entries, because every later leader has them too. Uncommitted entries may be truncated, so they do not count.
+ * Neither does a term that is not yet persisted.
  */
 final class MarkRaiser implements Runnable {
     private final LowWaterMark lowWater;

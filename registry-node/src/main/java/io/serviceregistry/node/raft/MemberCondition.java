@@ -1,24 +1,24 @@
 package io.serviceregistry.node.raft;
 
 /**
- * How this node's Raft member is at one look.
+ * The status of this node's Raft member at one point in time.
  *
- * @param phase how far it is in its life
- * @param leads it leads its term
- * @param ready it leads, and has committed and applied an entry of its own term
- * @param knowsLeader it has heard of a leader of its term, itself included
- * @param term its term; 0 before the first election it has heard of
- * @param progress grows whenever an entry is committed or applied here, or a follower catches up with this node
+ * @param phase the lifecycle phase
+ * @param leads whether the member is the leader of its term
+ * @param ready whether it is the leader, and has committed and applied an entry of its own term
+ * @param knowsLeader whether the leader of its term is known, which may be the member itself
+ * @param term the current term; 0 until the member has seen an election
+ * @param progress a counter that grows whenever this node commits or applies an entry, or one of its followers advances
  */
 public record MemberCondition(
         Phase phase, boolean leads, boolean ready, boolean knowsLeader, long term, long progress) {
-    /** What a member does in the course of its life. */
+    /** The lifecycle phase of a Raft member. */
     public enum Phase {
-        /** It was made and waits to be taken in by a leader: it neither votes nor stands for election. */
+        /** The member is waiting for a leader to add it. It neither votes nor starts elections. */
         WAITING,
-        /** It takes part, or is being given a snapshot. */
+        /** The member takes part in the Raft group, or is installing a snapshot. */
         MEMBER,
-        /** It is over. */
+        /** The member has shut down or failed. */
         CLOSED
     }
 }

@@ -14,11 +14,11 @@ import org.apache.ratis.thirdparty.io.grpc.NameResolverProvider;
 import org.apache.ratis.thirdparty.io.grpc.NameResolverRegistry;
 
 /**
- * Where members are, asked by Ratis' gRPC through their names: where one has moved to, else where the log has it. Each node of a
- * process has a scheme of its own. Thread-safe.
+ * Resolves member ids to addresses for Ratis' gRPC channels: the new address if a member has moved, otherwise the one in the Raft
+ * configuration. Each node in a process registers its own URI scheme. Thread-safe.
  */
 final class MemberNames extends NameResolverProvider implements AutoCloseable {
-    /** Whoever names no scheme is not meant. */
+    /** The lowest priority, so that gRPC never uses this provider for a target without a scheme. */
     private static final int LAST = 0;
 
     private final String scheme = "member-" + UUID.randomUUID();
@@ -26,29 +26,31 @@ final class MemberNames extends NameResolverProvider implements AutoCloseable {
     private final Map<String, String> logged = new ConcurrentHashMap<>();
     private final Set<MemberResolver> resolvers = ConcurrentHashMap.newKeySet();
 
-    /** {@code movedTo} tells the "host:port" of a member that has moved. */
+    /**
+     * @param movedTo returns the "host:port" of a member that has moved
+     */
     MemberNames(Function<String, Optional<String>> movedTo) {
         this.movedTo = movedTo;
         NameResolverRegistry.getDefaultRegistry().register(this);
     }
 
-    /** What to dial for a member. */
+    /** Returns the gRPC target of a member. */
     String target(String memberId) {
         return scheme + ":///" + memberId;
     }
 
-    /** The log has these where it says. */
+    /** Records the members' addresses from the Raft configuration. */
     void logged(Collection<RaftPeer> peers) {
         peers.forEach(peer -> logged.put(peer.getId().toString(), peer.getAddress()));
         changed();
     }
 
-    /** Something may have moved. */
+    /** Makes all resolvers check whether their member's address has changed. */
     void changed() {
         resolvers.forEach(MemberResolver::look);
     }
 
-    /** The "host:port" of a member; empty when nobody has said it. */
+    /** Returns the "host:port" of a member, or empty if it is unknown. */
     Optional<String> address(String memberId) {
         return movedTo.apply(memberId).or(() -> Optional.ofNullable(logged.get(memberId)));
     }

@@ -14,11 +14,11 @@ import org.apache.ratis.thirdparty.io.grpc.SynchronizationContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address of one member for one channel: that of its name, and of another name once it has moved. What is not said to be
- * thread-safe is called by gRPC only, one at a time.
+ * Resolves the address of one member for one gRPC channel, and again whenever the member moves. Unless documented as thread-safe, methods
+ * are called only by gRPC, one at a time.
  *
- * <p>The system looks names up: gRPC's own resolver reads addresses by {@link java.net.URI}, which knows no host in {@code
- * registry_n1:7601}, as container runtimes name them.
+ * <p>Uses the system resolver, because gRPC's own parses addresses with {@link java.net.URI}, which rejects container host names such as
+ * {@code registry_n1:7601}.
  */
 final class MemberResolver extends NameResolver {
     private final MemberNames names;
@@ -47,7 +47,7 @@ final class MemberResolver extends NameResolver {
         follow();
     }
 
-    /** gRPC has lost the connection, or found none. */
+    /** Resolves the address again. Called by gRPC when a connection is lost or cannot be established. */
     @Override
     public void refresh() {
         if (underWay == null) {
@@ -62,7 +62,7 @@ final class MemberResolver extends NameResolver {
         names.ended(this);
     }
 
-    /** The member may have moved. Thread-safe. */
+    /** Resolves the address again if the member has moved. Thread-safe. */
     void look() {
         oneAtATime.execute(this::follow);
     }
@@ -82,13 +82,13 @@ final class MemberResolver extends NameResolver {
         }
     }
 
-    /** What is found late, when the member has moved, is dropped. */
+    /** Starts an asynchronous lookup. Its result is discarded if the member moves in the meantime. */
     private void begin(String address) {
         Object thisOne = new Object();
         underWay = thisOne;
         try {
             mayBlock.execute(() -> end(thisOne, lookUp(address)));
-        } catch (RuntimeException | Error e) { // what a pool throws that can start no thread is an error
+        } catch (RuntimeException | Error e) { // a pool that cannot start a thread throws an Error
             end(thisOne, lastFound(address, e));
         }
     }

@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' transport, which is told names of members in place of their addresses. Left to itself it dials a member for ever at the
- * address that it had heard first: another one under the same id, even after the member was removed and added, is no news to it.
- * And one that hangs up on {@link SilentMembers}.
+ * Wraps Ratis' gRPC transport so that it connects to members by id instead of by address. By itself, Ratis keeps using the first address
+ * that it saw for an id, even after the member was removed and added again. Also closes the connections to unresponsive members
+ * ({@link SilentMembers}).
  */
 final class NamedMembers implements GrpcServices {
     private static final Logger LOG = LoggerFactory.getLogger(NamedMembers.class);
@@ -64,7 +64,7 @@ final class NamedMembers implements GrpcServices {
         this.silent = new SilentMembers(clock, requestTimeout, electionTimeout, this::hangUp);
     }
 
-    /** The transport itself. */
+    /** Returns the wrapped Ratis transport. */
     GrpcServicesImpl ratis() {
         return ratis;
     }
@@ -82,7 +82,7 @@ final class NamedMembers implements GrpcServices {
         return (tls == null ? channel.usePlaintext() : channel.sslContext(tls)).build();
     }
 
-    /** Has a leader look at what its followers have answered; to be called about once a second. */
+    /** Disconnects unresponsive followers if this node is the leader. Must be called about once a second. */
     void look(RaftServer.Division division) {
         if (division.getInfo().isLeader()) {
             silent.look(division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList());
@@ -90,8 +90,8 @@ final class NamedMembers implements GrpcServices {
     }
 
     /**
-     * The next call makes new connections. Ratis would wait for five seconds until the old ones are closed; a thread that was
-     * interrupted does not wait.
+     * Closes the connections to a member, so that the next call reconnects. Sets the interrupt flag meanwhile, because Ratis would
+     * otherwise wait up to five seconds for them to close.
      */
     private void hangUp(RaftPeerId member) {
         boolean interrupted = Thread.interrupted();
@@ -195,9 +195,9 @@ final class NamedMembers implements GrpcServices {
     }
 
     /**
-     * Tells a member to stand, and says no for one that cannot be reached. When this throws before Ratis has looked at the result,
-     * it answers who asked for the hand-over and keeps the hand-over itself: the leader leads on and refuses every write
-     * ({@code TransferLeadership.start}). What was answered ends with its time.
+     * Requests a member to start an election, and returns a failure reply if it is unreachable. If this method threw before Ratis checks
+     * the result, Ratis would fail the leadership transfer but keep it pending, and the leader would reject every write
+     * ({@code TransferLeadership.start}). With a failure reply the transfer times out normally.
      */
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) {
@@ -208,7 +208,7 @@ final class NamedMembers implements GrpcServices {
                     "{} cannot be told to lead: {}",
                     request.getServerRequest().getReplyId().toStringUtf8(),
                     e.toString());
-            return StartLeaderElectionReplyProto.getDefaultInstance(); // its "success" is false
+            return StartLeaderElectionReplyProto.getDefaultInstance(); // "success" defaults to false
         }
     }
 }

@@ -14,8 +14,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Discards the metrics of Ratis, which finds this class as a service. The node publishes its own; Ratis' default would start a JMX
- * server, and update a dozen histograms for each entry and heartbeat.
+ * Discards the metrics of Ratis, which loads this class through the service loader. The node publishes its own metrics. Ratis' default
+ * would start a JMX server, and update a dozen histograms for each entry and heartbeat.
  */
 public final class NoRatisMetrics extends MetricRegistries {
     @Override

@@ -7,8 +7,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Keeps Ratis' port for Ratis' own talk between nodes. By default the same port takes entries and orders to change or
- * remove the group from anyone who reaches it; here they are refused, like everything else that is not named.
+ * Restricts the Raft port to Ratis' server-to-server service, and rejects all other calls. By default Ratis also accepts writes and admin
+ * requests on that port from any client, including requests to change or remove the group.
  */
 final class NodePortGuard implements ServerInterceptor {
     private static final String BETWEEN_NODES = "ratis.grpc.RaftServerProtocolService";

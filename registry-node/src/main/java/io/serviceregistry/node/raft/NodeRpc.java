@@ -20,8 +20,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis' gRPC transport as nodes use it: leaders send by a {@link PromptCommitAppender}, and members are dialled by their ids.
- * Ratis makes it by its name.
+ * The Ratis RPC type that installs the transport workarounds: leaders replicate with a {@link PromptCommitAppender}, and members are
+ * addressed by id. Ratis instantiates this class by name.
  */
 public final class NodeRpc implements RpcType {
     private static final String NAMES = "service-registry.member-names";
@@ -29,10 +29,10 @@ public final class NodeRpc implements RpcType {
     private static final String FENCED = "service-registry.fenced";
     private static final String TLS = "service-registry.tls";
 
-    /** For Ratis. */
+    /** Called by Ratis through reflection. */
     public NodeRpc() {}
 
-    /** What Ratis passes on to the transport: how to find and dial members, and for how long they have been silent. */
+    /** Returns the parameters that Ratis passes on to the transport factory. */
     static Parameters parameters(MemberNames names, Tls tls, Clock clock, BooleanSupplier isFenced) {
         Parameters parameters = new Parameters();
         parameters.put(NAMES, names, MemberNames.class);

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after this node's Raft member: does what the {@link Watchdog} says. To be run once a second, one look after the
- * other, by a thread that nothing else can hold up.
+ * Monitors this node's Raft member, and acts on the verdict of the {@link Watchdog}. Must run once a second, never concurrently, on a
+ * dedicated thread.
  */
 public final class NodeWatch implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
@@ -29,15 +29,15 @@ public final class NodeWatch implements Runnable {
     private final Watchdog watchdog = new Watchdog();
     private volatile int answering;
 
-    /** Whether this node was seen among the members: who is still being brought up to date cannot have been removed. */
+    /** Whether this node has ever appeared in the membership. A node that is still joining cannot have been removed. */
     private boolean wasMember;
 
     /**
-     * Watches a member that has been started.
+     * Creates a monitor for a member that has been started.
      *
      * @param others the ids of the other members
-     * @param removed asks whether this node was removed; may take a second
-     * @param stopping true once the node is being stopped: a member that closes is no fault then
+     * @param removed queries whether this node was removed; may block for a second
+     * @param stopping whether the node is shutting down, in which case a closed member is not an error
      */
     public NodeWatch(
             RatisNode raft,
@@ -73,7 +73,7 @@ public final class NodeWatch implements Runnable {
 
     private void act(Watchdog.Verdict verdict, MemberCondition member) {
         if (verdict == Watchdog.Verdict.LEFT_OUT && !wasMember) {
-            return; // invited, and not added yet: its operator has yet to ask, or to ask again
+            return; // invited but not yet added: the operator has to request or retry the addition
         }
         boolean out = verdict == Watchdog.Verdict.CLOSED || verdict == Watchdog.Verdict.LEFT_OUT;
         if (out && wasMember && removed.getAsBoolean()) {
@@ -114,7 +114,7 @@ public final class NodeWatch implements Runnable {
         });
     }
 
-    /** For the next look: a call that is not answered by then counts as unanswered. */
+    /** Counts the reachable peers asynchronously for the next check. A peer that has not responded by then counts as unreachable. */
     private void countAnswers() {
         List<CompletableFuture<Boolean>> calls = others.get().stream()
                 .map(other -> peers.currentTerm(other, ANSWER_WITHIN).handle((term, failure) -> failure == null))

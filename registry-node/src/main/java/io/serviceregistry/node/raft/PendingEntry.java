@@ -9,8 +9,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * An entry proposed by this node, on its way through Ratis: the bytes for the log, and the decoded form and the promise for
- * apply, so that this node decodes nothing that it has encoded itself.
+ * An entry that this node has proposed and Ratis has not yet applied. Holds the encoded bytes for the log, the future for the results, and
+ * the decoded entry, so that the proposer need not decode its own entries.
  */
 final class PendingEntry implements Message {
     private final Entry entry;
@@ -36,7 +36,7 @@ final class PendingEntry implements Message {
         return results;
     }
 
-    /** It is about to be in the log: from here on a lost leadership leaves its fate open. */
+    /** Marks the entry as about to be appended to the log. If leadership is lost after this, its outcome is indeterminate. */
     void markAppended() {
         appended = true;
     }

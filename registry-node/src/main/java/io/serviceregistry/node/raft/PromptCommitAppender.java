@@ -9,26 +9,27 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a follower at once that what it holds is committed, and not only with the next entry or heartbeat.
+ * A log appender that sends a new commit index to its follower immediately, instead of with the next entry or heartbeat.
  *
- * <p>Ratis 3.3.0 means to: its appender wakes up for every new commit index. But without an entry to send it makes no message
- * before the next heartbeat is due ({@code LogAppenderBase.newAppendEntriesRequest}), half the least election timeout later.
- * After a quiet moment a follower would apply the last write so much later than the leader, and every linearizable read on it
- * would wait as long.
+ * <p>The appender of Ratis 3.3.0 wakes up for every new commit index, but without an entry to send it builds no message until the next
+ * heartbeat is due ({@code LogAppenderBase.newAppendEntriesRequest}), half the minimum election timeout later. On an idle cluster, that
+ * would delay the follower's apply of the last write, and every linearizable read on it.
  *
- * <p>The message is a heartbeat as any other. It is sent once for each commit index, when the follower is known to hold the
- * entries: heartbeats have a stream of their own, and one that came before them would change nothing. One that is lost is
- * made up for by the next.
+ * <p>The message is an ordinary heartbeat. It is sent once per commit index, when the follower is known to have the entries: heartbeats use
+ * a separate stream, and one that overtook the entries would have no effect. The next heartbeat makes up for a lost one.
  *
- * <p>While entries are on their way a heartbeat says nothing: Ratis gives it no place in the log, and so no commit index ({@code
- * LogAppenderBase.newAppendEntriesRequest}, {@code ServerImplUtils.effectiveCommitIndex}). The entries that follow say it, or a
- * heartbeat once all are answered. Yet Ratis sends one for each new entry while as many are on their way as may be; here those
- * alone are sent that are due.
+ * <p>While entries are in flight, a heartbeat has no previous log position and so conveys no commit index
+ * ({@code LogAppenderBase.newAppendEntriesRequest}, {@code ServerImplUtils.effectiveCommitIndex}). Later entries convey it, or a heartbeat
+ * once all are acknowledged. Ratis still sends a heartbeat for each new entry while its window is full; this class sends only those that
+ * are due.
  *
- * <p>Used by one thread, that of the appender, as Ratis' own; {@link #getWaitTimeMs} may be called by any.
+ * <p>Confined to the appender's thread, except that any thread may call {@link #getWaitTimeMs}.
  */
 final class PromptCommitAppender extends CatchUpAppender {
-    /** Ratis does not wake an appender when its follower has caught up with a commit index that others have made. */
+    /**
+     * Poll interval while the follower lacks the commit index. Ratis does not wake an appender when its follower catches up with an index
+     * that other followers have already committed.
+     */
     private static final long LOOK_MILLIS = 2;
 
     private volatile long announced = -1;

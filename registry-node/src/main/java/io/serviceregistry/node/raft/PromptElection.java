@@ -35,18 +35,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls an election when the leader has been silent for as long as an election timeout says.
+ * Starts an election as soon as the leader has been unresponsive for an election timeout.
  *
- * <p>Ratis 3.3.0 does that later: a follower sleeps for a timeout, then looks whether all of it was silent, and if a heartbeat came
- * in between sleeps for another. After the leader's death that is up to twice the longest timeout ({@code FollowerState}).
+ * <p>Ratis 3.3.0 reacts later: a follower sleeps for a timeout, checks whether a heartbeat arrived meanwhile, and if so sleeps for another.
+ * Detecting a dead leader thus takes up to twice the maximum timeout ({@code FollowerState}).
  *
- * <p>What is done here is what Ratis does: the others are asked first whether they would vote (pre-vote: nobody does who
- * still hears a leader), and only if a majority would an election begins, of which Ratis takes care. While the membership changes,
- * and where anything is in doubt, it is left to Ratis' own election, which goes on beside this one.
+ * <p>This class follows the same steps as Ratis. It first runs a pre-vote, which members deny while they are in contact with a leader. If a
+ * majority grants it, Ratis runs the election. Membership changes and all doubtful cases are left to Ratis' own election timer, which keeps
+ * running.
  */
 final class PromptElection {
     private static final Logger LOG = LoggerFactory.getLogger(PromptElection.class);
-    private static final long IDLE_SECONDS = 60; // until a thread ends
+    private static final long IDLE_SECONDS = 60; // keep-alive of idle pre-vote threads
 
     private final RaftServer server;
     private final RaftServer.Division division;
@@ -55,7 +55,7 @@ final class PromptElection {
     private final BooleanSupplier mayStand;
     private final LeaderSilence silence;
 
-    /** A thread for each question, as a mute voter holds one up; once stopped it takes none, and nobody is to mind. */
+    /** Runs each pre-vote request on its own thread, because an unresponsive voter blocks it. Silently discards tasks after shutdown. */
     private final ExecutorService asking = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
@@ -65,7 +65,9 @@ final class PromptElection {
             threads(),
             new ThreadPoolExecutor.DiscardPolicy());
 
-    /** @param mayStand whether this node stands for election at all */
+    /**
+     * @param mayStand whether this node may start elections
+     */
     PromptElection(
             RaftServer server,
             RaftServer.Division division,
@@ -90,7 +92,7 @@ final class PromptElection {
         };
     }
 
-    /** Watches the leader until {@link #stop}, on the single thread of {@code timer}. */
+    /** Monitors the leader until {@link #stop} is called. {@code timer} must have a single thread. */
     void start(ScheduledExecutorService timer) {
         Runnable next = () -> {
             if (!asking.isShutdown()) {
@@ -123,7 +125,7 @@ final class PromptElection {
         return Duration.ofMillis(follower.getLeaderInfo().getLastRpcElapsedTimeMs());
     }
 
-    /** With what the leader sent: this node's disk may be slow. */
+    /** Returns whether the follower is still processing a request of the leader, for example because its disk is slow. */
     private static boolean isBusy(FollowerInfoProto follower) {
         return follower.getOutstandingOp() > 0;
     }
@@ -136,12 +138,12 @@ final class PromptElection {
                 .toList();
     }
 
-    /** Calls no more elections; to be told before Ratis closes. */
+    /** Stops starting elections. Must be called before Ratis is closed. */
     void stop() {
         asking.shutdownNow();
     }
 
-    /** Else Ratis may have no log to ask: it is still being read, or closed. */
+    /** Returns whether the member is a running follower. Unless it is running, the log may still be loading or already closed. */
     private boolean isFollowing() {
         return division.getInfo().getLifeCycleState().isRunning()
                 && division.getInfo().isFollower();
@@ -153,7 +155,7 @@ final class PromptElection {
             return;
         }
         LOG.info("The leader {} has been silent for {} ms", leader, sinceHeard.toMillis());
-        AtomicInteger granted = new AtomicInteger(1); // its own
+        AtomicInteger granted = new AtomicInteger(1); // this node's own vote
         AtomicBoolean called = new AtomicBoolean();
         for (RaftPeerId voter : round.others()) {
             asking.execute(() -> {
@@ -169,7 +171,7 @@ final class PromptElection {
     private boolean wouldVote(Round round, RaftPeerId voter) {
         try {
             RequestVoteReplyProto reply = server.getServerRpc().requestVote(round.preVote(voter));
-            // Who has lost its log does not count, as for Ratis.
+            // As in Ratis, the vote of a member with an empty log does not count.
             return reply.getServerReply().getSuccess()
                     && reply.getTerm() <= round.term()
                     && reply.getLastEntry().getTerm() > 0;
@@ -179,7 +181,7 @@ final class PromptElection {
         }
     }
 
-    /** When nothing of the leader's is on its way into the log, and if it has not been heard since the others were asked. */
+    /** Starts the election once no append is in progress, unless the leader has made contact since the pre-vote started. */
     private void call(Round round) {
         order.inOrder(() -> {
             try {
@@ -192,7 +194,7 @@ final class PromptElection {
         });
     }
 
-    /** Of another leader, or of a later term, Ratis knows itself. */
+    /** Returns whether the election timeout is still expired. Ratis itself checks for another leader or a later term. */
     private boolean isStillSilent() {
         RoleInfoProto role = division.getInfo().getRoleInfoProto();
         return role.getRole() == RaftPeerRole.FOLLOWER
@@ -200,11 +202,14 @@ final class PromptElection {
                 && sinceHeard(role.getFollowerInfo()).compareTo(leastSilence) >= 0;
     }
 
-    /** What one attempt rests on. */
+    /** The Raft state on which one election attempt is based. */
     private record Round(
             RaftPeerId self, RaftPeerId leader, RaftGroupId group, List<RaftPeerId> others, long term, TermIndex last) {
 
-        /** Null when it is not for us: the membership changes, this node is no voter, or has nothing of this leader. */
+        /**
+         * Returns the state for an election attempt, or null if the membership is changing, this node is not a voter, or its log has no
+         * entry of the current term.
+         */
         static @Nullable Round of(RaftServer.Division division, RaftPeerId leader) {
             RaftConfiguration configuration = division.getRaftConf();
             RaftPeerId self = division.getId();

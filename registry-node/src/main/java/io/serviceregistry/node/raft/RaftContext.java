@@ -14,8 +14,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 
 /**
- * TLS between nodes with the material of the moment, where Ratis' own settings would keep that of the start. The twin of {@code
- * door.CurrentContext}: the Netty inside Ratis has no type in common with ours.
+ * An SSL context for Raft connections that always uses the current certificates, whereas Ratis' own settings keep those from startup.
+ * Duplicates {@code door.CurrentContext}, because Ratis shades its own Netty.
  */
 final class RaftContext extends SslContext {
     private final Supplier<SslContext> current;
@@ -40,7 +40,7 @@ final class RaftContext extends SslContext {
         return new RaftContext(tls, false);
     }
 
-    /** The host of its engines is the member's id: {@link MemberResolver#getServiceAuthority}. */
+    /** Returns the client context. The peer host of its engines is the member id ({@link MemberResolver#getServiceAuthority}). */
     static SslContext toNodes(Tls tls) {
         return new RaftContext(tls, true);
     }
@@ -56,7 +56,7 @@ final class RaftContext extends SslContext {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // abstract all the same, and gRPC asks it for "h2"
+    @SuppressWarnings("deprecation") // deprecated but abstract, and gRPC checks it for "h2"
     public org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolNegotiator
             applicationProtocolNegotiator() {
         return current.get().applicationProtocolNegotiator();

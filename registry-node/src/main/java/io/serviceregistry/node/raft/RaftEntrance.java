@@ -11,7 +11,10 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInitializer;
 import org.apache.ratis.thirdparty.io.netty.util.AttributeKey;
 
-/** Gives each connection its seat. The twin of {@code door.Entrance}, for the Netty inside Ratis. */
+/**
+ * Acquires a connection slot for each new Raft connection, or closes the connection if none is free. Duplicates {@code door.Entrance},
+ * because Ratis shades its own Netty.
+ */
 final class RaftEntrance extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<Seat> SEAT = AttributeKey.valueOf(RaftEntrance.class, "SEAT");
 
@@ -32,7 +35,7 @@ final class RaftEntrance extends ChannelInboundHandlerAdapter {
                 ? room.enter(from.getAddress())
                 : Optional.empty();
         if (seat.isEmpty()) {
-            connection.unsafe().closeForcibly(); // it has no thread yet that could close it
+            connection.unsafe().closeForcibly(); // the channel has no event loop yet
             return;
         }
         connection.attr(SEAT).set(seat.get());
@@ -44,7 +47,7 @@ final class RaftEntrance extends ChannelInboundHandlerAdapter {
         @Override
         protected void initChannel(Channel connection) {
             Seat seat = seatOf(connection);
-            // Past all handlers: TLS and HTTP/2 would say goodbye first, and wait.
+            // The close action bypasses all handlers: TLS and HTTP/2 would wait for a graceful shutdown.
             seat.take(connection.eventLoop(), () -> connection.unsafe().close(connection.voidPromise()));
             var unused = connection.closeFuture().addListener(closed -> seat.leave());
         }

@@ -8,9 +8,9 @@ import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * Members as Ratis keeps them. Its peers have room for three addresses that Ratis itself has no use for here; so the addresses of a
- * member are logged, snapshotted and told to a new node together with the membership. A further port's would have no room here:
- * {@code membership.AddressBook} tells all of them.
+ * Converts between members and Ratis peers. A peer has three address fields that Ratis does not use here. They store the member's other
+ * addresses, which are thus logged, snapshotted and sent to new nodes with the membership. No field is left for a further port;
+ * {@code membership.AddressBook} has all addresses.
  */
 final class RaftPeers {
     private RaftPeers() {}

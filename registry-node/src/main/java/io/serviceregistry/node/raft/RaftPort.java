@@ -15,13 +15,13 @@ import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketCh
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
 
 /**
- * The threads and the limits of Ratis' server, which by itself limits the size of messages alone. The twin of {@code door.GrpcPort}.
- * gRPC takes a listening channel only together with threads for it.
+ * Sets the connection limits and event loops of Ratis' gRPC server, which by itself limits only the message size. gRPC accepts a custom
+ * server channel only together with event loops. The counterpart of {@code door.GrpcPort}.
  */
 final class RaftPort {
     private static final EventLoopGroup ACCEPTING = loops("raft-accept", 1);
 
-    /** A thread for each other member. */
+    /** Worker event loops of the Raft port: one for each other member of a five-node cluster. */
     private static final EventLoopGroup WORKING = loops("raft-port", 4);
 
     private RaftPort() {}

@@ -13,7 +13,10 @@ import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2FrameListen
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Settings;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 
-/** Tells the seat of a connection of its greeting, and of floods. The twin of {@code door.Http2Seat}. */
+/**
+ * Notifies the slot of a Raft connection when the HTTP/2 handshake completes, and when a flood limit is hit. Duplicates
+ * {@code door.Http2Seat}, because Ratis shades its own Netty.
+ */
 final class RaftSeat extends Http2FrameListenerDecorator {
     private final Http2ConnectionHandler http2;
     private boolean greeted;

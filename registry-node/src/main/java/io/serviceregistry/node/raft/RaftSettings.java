@@ -6,19 +6,19 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What the adapter must know of this node and its cluster.
+ * The settings of this node's Raft member.
  *
- * @param members the voters the cluster starts with, this node among them; the same on all founders
- * @param joins this node was invited to a cluster that others have founded: it begins without voters, so that it never stands
- *     for election before a leader has told it who they are
- * @param bindHost the address the Raft port listens on
- * @param storageDir an own directory for log and snapshots
- * @param electionTimeoutMin a follower that hears nothing for a random time between the two calls an election
- * @param snapshotEntries a snapshot is due after so many entries
- * @param snapshotCommands a snapshot is due after so many commands, unless the previous one is recent
- * @param snapshotLogBytes a snapshot is due after so many bytes of log
- * @param snapshotInterval a snapshot is due after this time, if anything was applied
- * @param preservedEntries so many entries stay in the log whatever a snapshot covers, for followers that lag
+ * @param members the initial voters, including this node; the same on all bootstrap nodes
+ * @param joins whether this node joins an existing cluster. It then starts without voters, so that it starts no election before a leader
+ *     has sent it the membership.
+ * @param bindHost the address that the Raft port listens on
+ * @param storageDir a dedicated directory for the log and snapshots
+ * @param electionTimeoutMin the lower bound of the random time without leader contact after which a follower starts an election
+ * @param snapshotEntries the number of entries after which a snapshot is due
+ * @param snapshotCommands the number of commands after which a snapshot is due, unless the previous one is recent
+ * @param snapshotLogBytes the number of log bytes after which a snapshot is due
+ * @param snapshotInterval the time after which a snapshot is due, if any entry was applied
+ * @param preservedEntries the number of entries retained for lagging followers even if a snapshot covers them
  */
 public record RaftSettings(
         String clusterId,

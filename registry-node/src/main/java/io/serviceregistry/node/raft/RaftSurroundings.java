@@ -11,18 +11,18 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 
 /**
- * What a node gives its Raft member to work with.
+ * The components that a node provides to its Raft member.
  *
- * @param applier through which the log takes effect
- * @param faults told when the node must end
- * @param movedTo the "host:port" of a member that is not where the log has it any more; {@link RatisNode#membersMoved} says that
- *     it may answer otherwise
- * @param tls for its port, and for its calls to other members
- * @param room for the connections of its port
- * @param clock tells snapshots when they are due
+ * @param applier applies committed entries to the state
+ * @param faults handles fatal errors
+ * @param movedTo returns the "host:port" of a member whose address differs from the Raft configuration; {@link RatisNode#membersMoved}
+ *     signals changes
+ * @param tls secures the Raft port and the calls to other members
+ * @param room limits the connections of the Raft port
+ * @param clock measures snapshot intervals and timeouts
  * @param timer runs short tasks
- * @param snapshotWriter runs one task at a time, off every other thread
- * @param requests runs what waits for Ratis' lock, off every other thread; may refuse what it has no room for
+ * @param snapshotWriter runs one task at a time, on a dedicated thread
+ * @param requests runs calls that wait for Ratis' lock, on a dedicated thread; may reject tasks if its queue is full
  * @param preload the newest snapshot, which may already be in memory
  */
 public record RaftSurroundings(

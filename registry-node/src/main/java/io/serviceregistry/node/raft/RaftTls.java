@@ -18,8 +18,8 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has Ratis' port speak what {@code tls.mode} says. The twin of {@code door.GrpcTls} and {@code door.FirstByte}: the gRPC inside Ratis
- * has no type in common with ours.
+ * Makes the Raft port accept TLS, plaintext or both, according to {@code tls.mode}. Duplicates {@code door.GrpcTls} and
+ * {@code door.FirstByte}, because Ratis shades its own gRPC.
  */
 final class RaftTls implements ProtocolNegotiator {
     private final ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
@@ -33,7 +33,10 @@ final class RaftTls implements ProtocolNegotiator {
         this.secure = takesTls ? InternalProtocolNegotiators.serverTls(RaftContext.forNodes(tls)) : plain;
     }
 
-    /** To be called after all other interceptors were added: the last one sees a message first, and none is to see a forged one. */
+    /**
+     * Configures TLS and sender verification on the server. Must be called after all other interceptors were added: the last one added runs
+     * first, and no other may see a forged message.
+     */
     static NettyServerBuilder secure(NettyServerBuilder server, Tls tls) {
         server.protocolNegotiator(new RaftTls(tls));
         if (!tls.mode().takesTls()) {
@@ -70,7 +73,7 @@ final class RaftTls implements ProtocolNegotiator {
             this.http2 = http2;
         }
 
-        /** gRPC begins the negotiation before any byte has come; who goes on with it is not known yet. */
+        /** Defers gRPC's negotiation event until the first byte shows whether the client uses TLS. */
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof ProtocolNegotiationEvent) {

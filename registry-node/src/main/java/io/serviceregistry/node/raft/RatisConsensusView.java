@@ -9,7 +9,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/** What Ratis knows of this node's place in the cluster. */
+/** Exposes this node's Raft state in Ratis: term, role, leader, indexes and voters. */
 final class RatisConsensusView implements ConsensusView {
     private final RaftServer.Division division;
     private final RatisStateMachine stateMachine;
@@ -87,7 +87,7 @@ final class RatisConsensusView implements ConsensusView {
         return Optional.of(voters);
     }
 
-    /** Else Ratis may have no log to ask: it is still being read, or could not be. */
+    /** Returns whether the member is running. If not, the log may still be loading or may have failed to load. */
     private boolean isRunning() {
         return division.getInfo().getLifeCycleState().isRunning();
     }

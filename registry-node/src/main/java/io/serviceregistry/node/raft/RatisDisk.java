@@ -13,7 +13,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/** The disk of this node's member, as far as Ratis and the file of term and vote tell. */
+/** Reports the progress of this node's disk writes, based on the Raft log and the file of term and vote. */
 final class RatisDisk implements NodeDisk {
     private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(3);
 
@@ -30,8 +30,8 @@ final class RatisDisk implements NodeDisk {
     @Override
     public DiskProgress progress() {
         RaftLog log = division.getRaftLog();
-        // Blocks while somebody holds the log's lock and waits for room in the queue of its writer. Before the flushed
-        // index: an entry that is appended in between must not look as if it waited.
+        // May block while another thread holds the log's lock and waits for space in the writer's queue. Read before
+        // the flush index, so that an entry appended in between does not appear to be stalled.
         TermIndex last = log.getLastEntryTermIndex();
         long flushed = log.getFlushIndex();
         VoteFile votes = stateMachine.votes();
@@ -47,7 +47,10 @@ final class RatisDisk implements NodeDisk {
         return acknowledged(division);
     }
 
-    /** Both lists are in the order of the leader's appenders; during a change of the membership they may not match. */
+    /**
+     * Returns the match index of each follower. Ratis lists ids and indexes separately, in appender order. Returns an empty map if the
+     * lists differ in length, as they may during a membership change.
+     */
     static Map<String, Long> acknowledged(RaftServer.Division division) {
         long[] indexes = division.getInfo().getFollowerMatchIndices();
         List<ServerRpcProto> followers =

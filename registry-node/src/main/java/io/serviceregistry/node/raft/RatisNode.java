@@ -38,17 +38,17 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.ExitUtils;
 
 /**
- * This node's member of the Raft group: builds it, starts it, stops it, and gives out the ports behind which it works.
+ * This node's member of the Raft group. Builds, starts and stops the Ratis server, and exposes it through the replication interfaces.
  * Thread-safe.
  */
 public final class RatisNode implements Electorate {
-    /** Ratis keeps three snapshots and purges whole segments: a moment after the snapshot, and once more when it was busy. */
+    /** Delays of the log purge requests after a snapshot. The second is a retry in case Ratis rejects the first. */
     private static final long[] PURGE_AFTER_MILLIS = {1_000, 10_000};
 
-    /** One small fsync per second. {@link AcknowledgedMark} covers the time in between. */
+    /** Interval of low-water mark updates, each a small fsync. {@link AcknowledgedMark} covers the time in between. */
     private static final long MARK_MILLIS = 1_000;
 
-    private static final long LOOK_MILLIS = 1_000; // at followers, of a leader
+    private static final long LOOK_MILLIS = 1_000; // between a leader's checks of its followers
 
     static {
         keepRatisFromEndingTheProcess();
@@ -75,9 +75,9 @@ public final class RatisNode implements Electorate {
     private volatile boolean started;
 
     /**
-     * Builds the member; it does nothing before {@link #start}.
+     * Creates the member, which is inactive until {@link #start} is called.
      *
-     * @throws IOException when the storage cannot be used
+     * @throws IOException if the storage cannot be used
      */
     public RatisNode(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         this(
@@ -90,11 +90,10 @@ public final class RatisNode implements Electorate {
     }
 
     /**
-     * As above, with what tests choose.
+     * Creates the member with parts that tests can replace.
      *
-     * @param firstVoters the group as it began; empty for a member that joins one: a node that believes itself a voter could
-     *     elect itself
-     * @param interceptors see the calls of other nodes, the last one first
+     * @param firstVoters the initial voters; empty for a joining member, which could otherwise elect itself
+     * @param interceptors intercept the calls of other nodes; the last one runs first
      */
     RatisNode(
             RaftSettings settings,
@@ -165,14 +164,14 @@ public final class RatisNode implements Electorate {
                 () -> candidacy.stands() && !fence.isActive());
     }
 
-    /** What stands before Ratis' handlers on every node. */
+    /** Returns the interceptors that every production node installs in front of Ratis' handlers. */
     static List<ServerInterceptor> guards(String nodeId) {
         return List.of(new ChunkOrder(), new TermOrderGuard(), new RecipientGuard(nodeId), new NodePortGuard());
     }
 
     /**
-     * Ratis ends the process when its port is taken, and makes itself the judge of every uncaught exception in it. Both are
-     * for whoever runs the node to decide.
+     * Stops Ratis from exiting the JVM if its port is in use, and from replacing the default uncaught exception handler. Both decisions
+     * belong to the application that runs the node.
      */
     private static void keepRatisFromEndingTheProcess() {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
@@ -180,15 +179,15 @@ public final class RatisNode implements Electorate {
         Thread.setDefaultUncaughtExceptionHandler(before);
     }
 
-    /** A cluster's Raft group: the same on all its nodes, different from that of any other cluster. */
+    /** Returns the Raft group id of a cluster, which is the same on all its nodes and differs between clusters. */
     static UUID groupUuid(String clusterId) {
         return UUID.nameUUIDFromBytes(("service-registry:" + clusterId).getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * Joins the group.
+     * Starts the Ratis server and the periodic tasks.
      *
-     * @throws IOException when the port is busy or the log cannot be read
+     * @throws IOException if the port is in use or the log cannot be read
      */
     public void start() throws IOException {
         server.start();
@@ -205,32 +204,32 @@ public final class RatisNode implements Electorate {
         return (NamedMembers) server.getServerRpc();
     }
 
-    /** Beside the log and not in it: it must still be there when the log is gone. */
+    /** Returns the path of the low-water mark. It is outside the Raft directory, so that it survives the loss of the log. */
     static Path lowWaterFile(Path storageDir) {
         return StorageRecovery.beside(storageDir, "low-water-mark");
     }
 
-    /** Ratis' side of it, for tests that reach around the ports. */
+    /** Returns the underlying Ratis division. Visible for testing. */
     RaftServer.Division division() {
         return division;
     }
 
-    /** The log. */
+    /** Returns the interface for proposing entries to the Raft log. */
     public Replicator replicator() {
         return replicator;
     }
 
-    /** The entries on this node's disk; readable after {@link #start}. */
+    /** Returns the log entries on this node's disk, which are readable after {@link #start}. */
     public StoredEntries storedEntries() {
         return retained;
     }
 
-    /** What this node knows of its place in the cluster. */
+    /** Returns this node's view of term, role and leader. */
     public ConsensusView consensus() {
         return consensus;
     }
 
-    /** The disk that the log is on. */
+    /** Returns the status of the disk that holds the Raft log. */
     public NodeDisk disk() {
         return disk;
     }
@@ -249,36 +248,36 @@ public final class RatisNode implements Electorate {
         return fence.isActive();
     }
 
-    /** For {@link LogRepair}, and for tests that plant a bug. Blocks on the disk. */
+    /** Lifts the voting fence. Called by {@link LogRepair}, and by tests that inject a bug. Blocks on disk I/O. */
     void liftFence() throws IOException {
         fence.lift();
     }
 
-    /** Returns what was repaired in the Raft files at the start. */
+    /** Returns the repairs that were made to the Raft files at startup. */
     public Repairs repairs() {
         return repairs;
     }
 
-    /** The index of the newest durable snapshot; 0 without one. */
+    /** Returns the log index of the newest durable snapshot, or 0 if there is none. */
     public long snapshotIndex() {
         return Math.max(0, snapshots.durableIndex());
     }
 
-    /** The registry time of the newest durable snapshot, in milliseconds; 0 without one. */
+    /** Returns the registry time of the newest durable snapshot in milliseconds, or 0 if there is none. */
     public long snapshotTimeMillis() {
         return snapshots.durableTimeMillis();
     }
 
-    /** How long the last snapshot that this process wrote took to become durable; 0 before the first. */
+    /** Returns how long this process took to write and fsync its last snapshot, or 0 if it has written none. */
     public long snapshotNanos() {
         return snapshots.writtenInNanos();
     }
 
     /**
-     * Has a snapshot written before the node stops, so that its next start has little to apply.
+     * Requests a final snapshot before shutdown, to shorten log replay at the next start.
      *
-     * @param time until then; what would take longer is not begun
-     * @return completes when it is durable, or at once when there is none to wait for
+     * @param time the time available; no snapshot is started if it is expected to take longer
+     * @return a future that completes when the snapshot is durable, or immediately if none is taken
      */
     public CompletableFuture<Void> snapshotBeforeStop(Duration time) {
         return snapshots.beforeStop(time);
@@ -289,12 +288,12 @@ public final class RatisNode implements Electorate {
         names.changed();
     }
 
-    /** False once Ratis has given up this member, whatever the reason; it does not come back. */
+    /** Returns false once Ratis has closed this member for any reason. A closed member never recovers. */
     public boolean isAlive() {
         return division.getInfo().isAlive();
     }
 
-    /** Returns whether a member is this node's leader or follower, and has been heard within the election timeout. Does not block. */
+    /** Returns whether a member is this node's leader or follower, and has been in contact within the election timeout. Does not block. */
     public boolean isInContact(String nodeId) {
         if (!division.getInfo().getLifeCycleState().isRunning()) {
             return false;
@@ -308,7 +307,7 @@ public final class RatisNode implements Electorate {
                         && contact.getId().getId().toStringUtf8().equals(nodeId));
     }
 
-    /** How the member is, for the watchdog. Does not block, whatever Ratis is stuck in. */
+    /** Returns the member's status for the watchdog. Does not block, even if Ratis is stuck. */
     public MemberCondition condition() {
         var info = division.getInfo();
         MemberCondition.Phase phase = switch (info.getLifeCycleState()) {
@@ -327,7 +326,7 @@ public final class RatisNode implements Electorate {
                 consensus.commitIndex() + consensus.appliedIndex() + replicated);
     }
 
-    /** Gives up leadership without naming a successor; works for a leader that is not ready, too. */
+    /** Gives up leadership without choosing a successor. Also works for a leader that is not ready. */
     public CompletableFuture<Void> stepDown(Duration timeout) {
         return requests.transferLeadership(null, timeout);
     }
@@ -364,7 +363,7 @@ public final class RatisNode implements Electorate {
         }
     }
 
-    /** The follower that has most of the log on its disk: another would have to catch up first, while nobody takes writes. */
+    /** Returns the follower with the highest match index. Any other successor would first have to catch up, while writes are rejected. */
     private String bestFollower() {
         return disk.acknowledged().entrySet().stream()
                 .max(Map.Entry.comparingByValue())
@@ -372,35 +371,35 @@ public final class RatisNode implements Electorate {
                 .orElse(consensus.nodeId());
     }
 
-    /** Tells Ratis of a durable snapshot, so that it purges its log. It refuses while nothing was applied since: hence later. */
+    /** Makes Ratis purge the log after a snapshot. Delayed, because Ratis rejects the request until another entry has been applied. */
     private void purgeLog() {
         for (long delayMillis : PURGE_AFTER_MILLIS) {
             var unused = timer.schedule(requests::purge, delayMillis, TimeUnit.MILLISECONDS);
         }
     }
 
-    /** True when another member leads and its first entry, which every leader logs at once, has not come yet. */
+    /** Returns whether another member is the leader, and the entry that it appends at the start of its term has not arrived yet. */
     private boolean awaitsFirstEntry() {
         var info = division.getInfo();
         if (!info.getLifeCycleState().isRunning() || !info.isFollower() || info.getLeaderId() == null) {
-            return false; // Ratis may have no log to ask
+            return false; // the log may not be open
         }
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         return last == null || last.getTerm() < info.getCurrentTerm();
     }
 
     /**
-     * Leaves the group and closes the log, or what there is of a member that has not started. May hang inside Ratis: the caller
-     * bounds it.
+     * Stops the member and closes the log. May also be called if the member never started. May hang inside Ratis, so the caller must apply
+     * a timeout.
      */
     public void close() throws IOException {
         election.stop();
         snapshots.stop();
-        if (started) { // else Ratis may have no log to ask
+        if (started) { // otherwise the log may not be open
             raiseMark.run();
             CacheEviction.awaitIdle(division.getMemberId(), this::awaitsFirstEntry);
         }
         server.close();
-        names.close(); // what never started Ratis leaves as it is
+        names.close(); // Ratis does not close a transport that never started
     }
 }

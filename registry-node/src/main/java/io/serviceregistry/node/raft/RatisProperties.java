@@ -12,13 +12,13 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis' settings, every one that matters set by name: several of its defaults would lose acknowledged writes, serve
- * stale reads or keep data in a temporary directory.
+ * Builds the Ratis configuration. Sets every relevant property explicitly, because several defaults would lose acknowledged writes, serve
+ * stale reads or store data in a temporary directory.
  */
 final class RatisProperties {
     private static final TimeDuration A_WEEK = TimeDuration.valueOf(7, TimeUnit.DAYS);
 
-    /** More than an entry ever takes, and what its reader makes room for. */
+    /** Upper bound of the size of a log entry, which is also the size of Ratis' read buffer. */
     static final SizeInBytes LARGEST_ENTRY = SizeInBytes.valueOf("4MB");
 
     private RatisProperties() {}
@@ -36,42 +36,44 @@ final class RatisProperties {
     }
 
     private static void setLog(RaftProperties properties, RaftSettings settings) {
-        // With compose on, a follower can answer success for an entry of another term; off is also twice as fast.
+        // With compose enabled, a follower can acknowledge an entry of another term. Disabling it also doubles the
+        // speed.
         Log.setAppendEntriesComposeEnabled(properties, false);
-        Log.setLogMetadataEnabled(properties, false); // an extra entry and fsync per commit wave, of no use to us
+        Log.setLogMetadataEnabled(properties, false); // would cost an extra entry and fsync per commit
         Log.setUnsafeFlushEnabled(properties, false);
         Log.setAsyncFlushEnabled(properties, false);
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION); // never drop acknowledged entries
-        // A reader finds an entry whole or not at all without the lock, and need not wait for a writer's full queue. As
-        // a guard of votes it would be taken too late, see TermOrderGuard.
+        // Entries become visible atomically, so readers need no lock and need not wait for a writer whose queue is
+        // full. The lock would be acquired too late to protect votes; see AppendVoteOrderGuard.
         Log.setReadLockEnabled(properties, false);
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(settings.segmentBytes()));
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         Log.setSegmentCacheNumMax(properties, 2);
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("64MB"));
-        // Direct memory that is resident from the start. Ratis requires room for the largest entry.
+        // The write buffer is direct memory, resident from startup. Ratis requires it to hold the largest entry.
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(LARGEST_ENTRY.getSize() + RatisSafety.OVERHEAD_BYTES));
         Log.setPurgeUptoSnapshotIndex(properties, true); // a dead peer must not pin the log
         Log.setPurgePreservationLogNum(properties, settings.preservedEntries());
-        Log.setPurgeGap(properties, 1); // by files: a gap in entries would keep any number of files of large ones
+        // Purge as soon as possible: the gap counts entries, so large entries could retain any number of files.
+        Log.setPurgeGap(properties, 1);
         Log.Appender.setBufferByteLimit(properties, LARGEST_ENTRY);
         Log.Appender.setBufferElementLimit(
                 properties, 1_024); // bounds what Ratis reads beyond a batch of CatchUpAppender
         Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SnapshotTransfer.CHUNK_BYTES));
         Log.Appender.setInstallSnapshotEnabled(properties, true);
         Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-        // By default it backs off to five seconds, and would make a restarted node wait: its first answer, that it
-        // lacks
-        // entries, counts as one more error. After the last pair Ratis does not wait at all: it must never come to its
-        // end.
+        // By default Ratis backs off to five seconds, which delays a restarted follower: its first response, that it
+        // lacks entries, counts as another error. After the last pair of the policy Ratis does not wait at all, so that
+        // pair must never run out.
         Log.Appender.setRetryPolicy(properties, "10ms,20, 200ms," + Integer.MAX_VALUE);
         RaftServerConfigKeys.Write.setElementLimit(properties, 4_096);
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf("64MB"));
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(15)); // our state remembers requests itself
+        // The state machine deduplicates requests itself.
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(15));
     }
 
     private static void setSnapshots(RaftProperties properties) {
-        // Ratis' own trigger writes on the thread of apply; BackgroundSnapshots does not.
+        // Ratis' own trigger would write snapshots on the apply thread. BackgroundSnapshots replaces it.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
@@ -84,7 +86,7 @@ final class RatisProperties {
         TimeDuration max = millis(settings.electionTimeoutMax().toMillis());
         Rpc.setTimeoutMin(properties, min);
         Rpc.setTimeoutMax(properties, max);
-        // The only member of a cluster has no leader to wait for.
+        // A single-node cluster has no leader to wait for, so its first election starts sooner.
         double first = settings.members().size() == 1 ? 0.1 : 1;
         Rpc.setFirstElectionTimeoutMin(properties, min.multiply(first));
         Rpc.setFirstElectionTimeoutMax(properties, max.multiply(first));
@@ -93,7 +95,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, seconds(10));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, seconds(1));
-        // Ratis closes itself after a pause this long while the process lives on: never.
+        // Effectively disabled: after a JVM pause of this length, Ratis closes itself but leaves the process running.
         RaftServerConfigKeys.setCloseThreshold(properties, A_WEEK);
         RaftServerConfigKeys.setStagingTimeout(properties, seconds(60));
         RaftServerConfigKeys.setStagingCatchupGap(properties, 2_000);
@@ -105,7 +107,7 @@ final class RatisProperties {
         RaftConfigKeys.Rpc.setType(properties, new NodeRpc());
         GrpcConfigKeys.Server.setHost(properties, settings.bindHost());
         GrpcConfigKeys.Server.setPort(properties, settings.self().raft().port());
-        GrpcConfigKeys.Server.setHeartbeatChannel(properties, true); // entries that wait must not hold up heartbeats
+        GrpcConfigKeys.Server.setHeartbeatChannel(properties, true); // Queued entries must not delay heartbeats.
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 16);
         GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf("4MB"));
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf("16MB"));

@@ -24,19 +24,18 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes entries to Ratis within the process: the append happens in the calling thread, the rest without it.
+ * Proposes entries to the local Ratis server. The append runs on the calling thread, and the rest is asynchronous.
  *
- * <p>The results come from apply itself, not from Ratis' reply. The reply only tells of failures, and the entry tells
- * which kind: one that was never appended is not proposed, any other is indeterminate, because a later leader may still
- * commit it.
+ * <p>The results come from the state machine, and Ratis' reply is used only to detect failures. A failed entry that was never appended is
+ * reported as not proposed. Any other is indeterminate, because a later leader may still commit it.
  */
 final class RatisReplicator implements Replicator {
-    /** Above the largest batch by far, below Ratis' limit: an entry that exceeds that one would depose the leader. */
+    /** Maximum size of an entry: far above the largest batch, and below Ratis' limit, exceeding which would depose the leader. */
     static final int MAX_ENTRY_BYTES = 3 << 20;
 
     private final RaftServer.Division division;
     private final RaftClientAsynchronousProtocol protocol;
-    // A pair of client and call ids is used once: Ratis would answer a second use with the first one's reply.
+    // Each pair of client id and call id is used once, because Ratis would return the cached reply for a second use.
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
 
@@ -80,7 +79,7 @@ final class RatisReplicator implements Replicator {
 
     private static void settle(PendingEntry pending, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (reply != null && reply.isSuccess()) {
-            // Apply has completed the results, as long as it found this entry's promise; nobody must wait for ever.
+            // Normally a no-op, as apply has completed the results. Otherwise the caller must not wait forever.
             pending.results().completeExceptionally(new IndeterminateOutcomeException("the results were lost"));
             return;
         }

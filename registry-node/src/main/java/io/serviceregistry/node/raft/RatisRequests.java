@@ -33,20 +33,19 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node asks of its own Raft member beside the log: to hand leadership over, to change the voters, to purge the log,
- * to stand for no election. Thread-safe, never blocks.
+ * Sends administrative requests to the local Raft member: transfer leadership, change the voters, purge the log, and pause elections.
+ * Thread-safe, never blocks.
  *
- * <p>Ratis 3.3.0 calls these requests asynchronous, and comes back only when it has begun with them ({@code
- * RaftServerImpl.executeSubmitServerRequestAsync} joins). It begins under the member's lock, which it also holds while it
- * writes a vote: on a disk that is stuck, for ever. So a thread that nobody else needs asks, and who wants something goes on:
- * it may be the one that is to notice the disk.
+ * <p>The "async" methods of Ratis 3.3.0 block until the request has started ({@code RaftServerImpl.executeSubmitServerRequestAsync} joins).
+ * That requires the member's lock, which Ratis also holds while it persists a vote, forever if the disk is stuck. Requests therefore run on
+ * a dedicated thread: the caller may be the thread that has to detect the stuck disk.
  */
 final class RatisRequests {
     private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * Ratis has one exception for a hand-over that it refuses and for one that it gives up. These are the words of its
-     * refusals, in {@code RaftServerImpl.transferLeadershipAsync} and {@code TransferLeadership.start}.
+     * Matches the messages of a rejected leadership transfer in {@code RaftServerImpl.transferLeadershipAsync} and
+     * {@code TransferLeadership.start}. Ratis uses the same exception type for a transfer that it has started and abandoned.
      */
     private static final Pattern REFUSED_HAND_OVER = Pattern.compile(" refused to transfer leadership |: a previous ");
 
@@ -56,14 +55,16 @@ final class RatisRequests {
     private final ClientId asker = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
 
-    /** Asks through {@code mayBlock}, which may refuse what it has no room for. */
+    /**
+     * @param mayBlock runs the blocking calls; may reject tasks if its queue is full
+     */
     RatisRequests(RaftServer server, RaftGroupId group, Executor mayBlock) {
         this.server = server;
         this.group = group;
         this.mayBlock = mayBlock;
     }
 
-    /** Has the member stand for no election, or stand again. */
+    /** Pauses or resumes elections on this member. */
     CompletableFuture<Void> pauseElections(boolean pause) {
         long call = calls.incrementAndGet();
         LeaderElectionManagementRequest request = pause
@@ -76,17 +77,16 @@ final class RatisRequests {
         });
     }
 
-    /** Tells of a durable snapshot, so that the log is purged. Refused while nothing was applied since. */
+    /** Notifies Ratis of a durable snapshot, so that it purges the log. Ratis rejects this if no entry was applied since the snapshot. */
     void purge() {
         var unused = ask(() -> server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                 asker, server.getId(), group, calls.incrementAndGet(), PURGE_TIMEOUT.toMillis(), 1)));
     }
 
     /**
-     * Hands leadership over.
+     * Transfers leadership, with the outcomes of {@link RatisNode#transferLeadership}.
      *
-     * @param successor null makes the leader step down, whoever comes next
-     * @return as {@link RatisNode#transferLeadership} says
+     * @param successor the new leader, or null to step down without choosing one
      */
     CompletableFuture<Void> transferLeadership(@Nullable RaftPeerId successor, Duration timeout) {
         TransferLeadershipRequest request = new TransferLeadershipRequest(
@@ -94,11 +94,7 @@ final class RatisRequests {
         return ask(() -> judged(server.transferLeadershipAsync(request), RatisRequests::notMoved));
     }
 
-    /**
-     * Changes the voters.
-     *
-     * @return as {@link RatisNode#changeVoters} says
-     */
+    /** Changes the voters, with the outcomes of {@link RatisNode#changeVoters}. */
     CompletableFuture<Void> changeVoters(Collection<Member> present, Collection<Member> voters) {
         SetConfigurationRequest request = new SetConfigurationRequest(
                 asker,
@@ -111,8 +107,8 @@ final class RatisRequests {
                         .setServersInNewConf(RaftPeers.of(voters))
                         .build());
         return ask(() -> {
-            // Ratis says "not the leader" of a change that it has begun too, when it is deposed. Only before it is a
-            // no.
+            // A deposed leader also reports "not the leader" for a change that has started. Only a check beforehand is
+            // a definite rejection.
             if (!server.getDivision(group).getInfo().isLeader()) {
                 throw notLeader();
             }
@@ -145,9 +141,9 @@ final class RatisRequests {
     }
 
     /**
-     * What became of a request. Ratis refuses, or begins; what has begun may come to it even after it was answered otherwise,
-     * with the next leader too. So a no needs an answer that Ratis gives only before it begins. How soon an answer came proves
-     * nothing, as this thread may have stalled.
+     * Maps the failure of an administrative request to an exception. A request that Ratis has started may still take effect after a failure
+     * reply, even under the next leader. So only errors that Ratis reports before starting count as a definite rejection. The timing of a
+     * reply proves nothing, because this thread may have stalled.
      */
     private static CompletableFuture<Void> judged(
             CompletableFuture<RaftClientReply> answer, Function<Throwable, RuntimeException> verdict) {
@@ -162,7 +158,10 @@ final class RatisRequests {
         });
     }
 
-    /** {@code RaftServerImpl} says these in {@code checkLeaderState} and {@code assertLifeCycleState}, before it begins. */
+    /**
+     * Returns whether the error is one that {@code RaftServerImpl} raises before it starts a request, in {@code checkLeaderState} or
+     * {@code assertLifeCycleState}.
+     */
     private static boolean isNotReadyToLead(Throwable why) {
         return why instanceof LeaderNotReadyException
                 || why instanceof LeaderSteppingDownException

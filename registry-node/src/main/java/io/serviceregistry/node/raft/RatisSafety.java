@@ -21,13 +21,13 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Refuses to start on settings of Ratis that would break a promise, whoever set them.
+ * Prevents startup if a Ratis setting would break a durability, consistency or availability guarantee.
  *
- * <p>What counts is the effective value, as Ratis itself will read it: a value that was never set has Ratis' default, and one
- * that holds <code>${...}</code> is replaced from the environment or the system properties.
+ * <p>Checks the effective values, as Ratis reads them: an unset property has Ratis' default, and <code>${...}</code> in a value is expanded
+ * from the environment or the system properties.
  */
 final class RatisSafety {
-    /** What Ratis adds around an entry in a message or a record. */
+    /** Allowance for the bytes that Ratis adds to an entry in a message or a log record. */
     static final long OVERHEAD_BYTES = 64 << 10;
 
     private static final TimeDuration A_DAY = TimeDuration.valueOf(1, TimeUnit.DAYS);
@@ -35,14 +35,14 @@ final class RatisSafety {
 
     private RatisSafety() {}
 
-    /** What must hold of the value of one key, and why. */
+    /** A constraint on one Ratis property, with the text that describes the expected value. */
     private record Rule(
             String key, Function<RaftProperties, Object> value, Predicate<RaftProperties> holds, String expected) {}
 
     /**
-     * Checks all.
+     * Checks all safety rules.
      *
-     * @throws IllegalStateException on the first that is unsafe, with its key, its value and the expectation
+     * @throws IllegalStateException for the first unsafe property, with its key, its value and the expected value
      */
     static void require(RaftProperties properties, RaftSettings settings) {
         for (Rule rule : rules(settings)) {
@@ -56,7 +56,7 @@ final class RatisSafety {
     private static List<Rule> rules(RaftSettings settings) {
         File storage = settings.storageDir().toFile();
         return List.of(
-                // Acknowledged means durable.
+                // Acknowledged writes must be durable.
                 is(
                         RaftServerConfigKeys.STORAGE_DIR_KEY,
                         RaftServerConfigKeys::storageDir,
@@ -88,7 +88,7 @@ final class RatisSafety {
                         Log::logMetadataEnabled,
                         false,
                         "no entries in the log that are none of ours"),
-                // Reads.
+                // Reads must not be stale.
                 is(
                         Read.OPTION_KEY,
                         Read::option,
@@ -133,7 +133,7 @@ final class RatisSafety {
                         RatisSafety::rpcType,
                         NodeRpc.class.getName(),
                         "the guards of the port are made for gRPC"),
-                // Snapshots and the log behind them.
+                // Snapshots and log purging.
                 is(
                         Snapshot.AUTO_TRIGGER_ENABLED_KEY,
                         Snapshot::autoTriggerEnabled,
@@ -164,7 +164,8 @@ final class RatisSafety {
                         Log::purgePreservationLogNum,
                         Math.max(1, settings.preservedEntries()),
                         "followers that were away shortly catch up from the log"),
-                // An entry must pass everywhere: one that is too large for the appender deposes the leader.
+                // Replication limits. The largest entry must fit every buffer: one that is too large for the appender
+                // deposes the leader.
                 new Rule(
                         Log.Appender.RETRY_POLICY_KEY,
                         Log.Appender::retryPolicy,

@@ -34,11 +34,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Between Ratis and the state: decodes an entry, hands it to {@link LogApplier}, and lets the snapshotter look. No decision about
- * the registry is made here.
+ * Connects Ratis to the registry state: decodes each entry, passes it to {@link LogApplier}, and triggers snapshots. Contains no registry
+ * logic.
  *
- * <p>Everything runs on Ratis' one thread of apply, in the order of the log. An exception from apply is a fault: this
- * replica is not what it should be, and the node ends.
+ * <p>Entries are applied on Ratis' single apply thread, in log order. An exception during apply is a fatal error, because this replica may
+ * have diverged.
  */
 final class RatisStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
@@ -105,7 +105,10 @@ final class RatisStateMachine extends BaseStateMachine {
         load();
     }
 
-    /** A fenced node fails its pre-vote, unless it replays an old configuration in which it was the only voter. */
+    /**
+     * Waits for appends in progress before this node votes for itself, and returns whether it is still a candidate. A fenced node gets here
+     * only by replaying an old configuration in which it was the sole voter, which is a fatal error.
+     */
     private boolean beforeOwnVote(RaftServer.Division division) {
         if (fence.isActive()) {
             faults.onFault(FaultKind.BROKEN_INVARIANT, "became a candidate while it is repairing its log", null);
@@ -115,8 +118,8 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Another node's snapshot has arrived and is about to take the place of ours, unless this throws: then Ratis answers
-     * with the failure, and the leader sends it again.
+     * Verifies a received snapshot before Ratis replaces the local ones with it. If this method throws, Ratis replies with the failure, and
+     * the leader resends the snapshot.
      */
     @Override
     public void pause() {
@@ -158,7 +161,7 @@ final class RatisStateMachine extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> {}, IOException.class);
     }
 
-    /** Starts from the newest snapshot. {@link StorageRecovery} has removed damaged ones. */
+    /** Restores the state from the newest snapshot. {@link StorageRecovery} has already removed damaged ones. */
     private void load() throws IOException {
         SnapshotInfo latest = storage.getLatestSnapshot();
         if (latest == null) {
@@ -166,7 +169,7 @@ final class RatisStateMachine extends BaseStateMachine {
             return;
         }
         Path file = storage.file(latest.getTermIndex());
-        // Ratis forces neither an installed snapshot nor the directory that it puts in place with it.
+        // Ratis fsyncs neither an installed snapshot nor its directory.
         SnapshotFile.fsync(file);
         RegistryState restored = preload.readState(file, clusterId);
         restored.skipTo(latest.getTerm(), latest.getIndex());
@@ -188,7 +191,7 @@ final class RatisStateMachine extends BaseStateMachine {
         if (request.getMessage() instanceof PendingEntry pending) {
             return builder.setStateMachineContext(pending).build();
         }
-        // Every entry is proposed by its own node; what comes over Ratis' client port is none of ours.
+        // Entries are only proposed in-process, so this request came from an external Ratis client.
         TransactionContext refused = builder.build();
         refused.setException(new StateMachineException("entries are taken from the node itself only"));
         return refused;
@@ -233,7 +236,10 @@ final class RatisStateMachine extends BaseStateMachine {
         snapshots.applied(image, entry.commands().size(), data.size());
     }
 
-    /** Then it is handed over next, by this thread: here, or to {@link #notifyTermIndexUpdated} ({@code StateMachineUpdater.applyLog}). */
+    /**
+     * Returns whether the entry at {@code index} is committed. If so, this thread processes it next, in {@link #applyTransaction} or
+     * {@link #notifyTermIndexUpdated} ({@code StateMachineUpdater.applyLog}).
+     */
     private boolean isCommitted(long index) {
         RaftServer.Division own = division;
         return own != null && own.getRaftLog().getLastCommittedIndex() >= index;
@@ -245,7 +251,7 @@ final class RatisStateMachine extends BaseStateMachine {
         applier.skipTo(term, index);
     }
 
-    /** The last durable snapshot: it was written in the background, so there is nothing to wait for. */
+    /** Returns the index of the newest durable snapshot without writing one, because snapshots are written in the background. */
     @Override
     public long takeSnapshot() {
         return snapshots.durableIndex();
@@ -284,9 +290,9 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * A thread of Ratis that has counted a majority of votes makes the node the leader if it is a candidate then ({@code
-     * RaftServerImpl.changeToLeader}). Were it held up before, that may be in a later term, in which others were not asked and may
-     * have elected another. It has told nobody yet.
+     * Stops the node if it became the leader of a term in which it was not a candidate. A Ratis thread that has counted a majority promotes
+     * the node if it is a candidate at that moment ({@code RaftServerImpl.changeToLeader}). If that thread was delayed, the node may be in
+     * a later term, which may have another leader. No other node has been notified at this point.
      */
     private void requireElection() {
         RaftServer.Division own = division;
@@ -301,18 +307,18 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
-        // Directly preceded, on this thread, by the configuration entry of the leader's own term.
+        // This thread has just applied the configuration entry of the leader's own term.
         readyTerm = configurationTerm;
         applier.listener().leaderReady();
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
-        // Ratis would go on leading on a log that cannot be written.
+        // Ratis would remain the leader although it cannot write its log.
         faults.onFault(FaultKind.DISK_FAILED, "the Raft log cannot be written", cause);
     }
 
-    /** Ends the node, so that another one leads and the next start repairs the log. */
+    /** Stops the node, so that another one becomes the leader and the next start repairs the log. */
     void logUnreadable(Throwable cause) {
         faults.onFault(FaultKind.DISK_FAILED, "the Raft log cannot be read", cause);
     }
@@ -323,13 +329,13 @@ final class RatisStateMachine extends BaseStateMachine {
         snapshots.stop();
     }
 
-    /** Where term and vote are written; null before the start. */
+    /** Returns the file of term and vote, or null before startup. */
     @Nullable
     VoteFile votes() {
         return votes;
     }
 
-    /** The term for which this node became ready as a leader last. */
+    /** Returns the last term in which this node became ready as the leader. */
     long readyTerm() {
         return readyTerm;
     }

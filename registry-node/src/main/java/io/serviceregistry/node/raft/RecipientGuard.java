@@ -6,9 +6,9 @@ import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Refuses what is meant for another member. Ratis 3.3.0 asks who sends, never for whom: entries that an outdated or mistaken
- * address brings to the wrong node would be taken, and their acknowledgement would count for the member that was meant. Of five
- * members a leader and one follower, reached as two, could so make a majority, with the write on two disks.
+ * Rejects Raft messages that are addressed to another member. Ratis 3.3.0 checks only the sender. If a stale or wrong address led to this
+ * node, it would accept the entries, and its acknowledgement would count for the intended member. In a cluster of five, a leader and one
+ * follower reached under two ids could then commit a write that is on only two disks.
  */
 final class RecipientGuard extends EnvelopeGuard {
     private final String nodeId;

@@ -5,10 +5,10 @@ import java.util.Map;
 
 /**
  * Measures how far followers have caught up with this node as their leader. A new leader whose majority includes a follower behind a slow
- * link commits nothing for a long time, and the {@link Watchdog} must not consider it stuck. Thread-safe.
+ * link commits nothing for a long time, and the {@code Watchdog} must not consider it stuck. Thread-safe.
  */
 final class ReplicationProgress {
-    /** Over all terms: acknowledging the same entries again after an election is no progress. */
+    /** Highest match index of each follower across all terms. Acknowledging the same entries again after an election is not progress. */
     private final Map<String, Long> highestMatchIndex = new HashMap<>();
 
     private long chunks;

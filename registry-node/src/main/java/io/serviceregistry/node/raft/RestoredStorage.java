@@ -15,19 +15,19 @@ import java.util.HexFormat;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * The files of a member that begins with a state, and no log: a snapshot, and the term of its last entry as the term that the member
- * is in, without a vote. The first leader is elected in a later one; all members being alike, whoever it is has all that there is.
+ * Writes the Raft files of a member that starts from a restored state: a snapshot, no log, the term of the snapshot's last entry, and no
+ * vote. The first leader is elected in a later term. All members have the same files, so any of them can become the leader.
  *
- * <p>Knows the layout that Ratis gives its files. Blocks on the disk.
+ * <p>Depends on Ratis' directory layout. Blocks on disk I/O.
  */
 public final class RestoredStorage {
     private RestoredStorage() {}
 
     /**
-     * Writes the files where there are none yet. On return they survive a loss of power.
+     * Writes and fsyncs the Raft files, which must not exist yet.
      *
-     * @param storageDir as in {@link RaftSettings}
-     * @return the fingerprint of the state, 64 hexadecimal digits: of two members that have the same, both have the same state
+     * @param storageDir the directory of the Raft log and snapshots
+     * @return the SHA-256 of the snapshot as 64 hexadecimal digits; members with equal fingerprints have the same state
      */
     public static String write(Path storageDir, String clusterId, StateImage image) throws IOException {
         long term = image.scalars().term();

@@ -11,8 +11,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * The log that a member finds on its disk when it starts. The {@link LowWaterMark} proves how much of it is committed, so that part is
- * applied without waiting for a leader. Thread-safe.
+ * The log entries on this member's disk at startup. The {@link LowWaterMark} proves how many of them are committed, so those are applied
+ * without waiting for a leader. Thread-safe.
  */
 final class RetainedLog implements StoredEntries {
     private final RaftServer.Division division;
@@ -24,7 +24,7 @@ final class RetainedLog implements StoredEntries {
         this.markIndex = markIndex;
     }
 
-    /** Restores the commit index, which Ratis does not persist. A log that ends below the mark is left to the leader. */
+    /** Restores the commit index, which Ratis does not persist. Does nothing if the log ends below the low-water mark. */
     void commitToMark() {
         RaftLog log = division.getRaftLog();
         if (log.getFlushIndex() >= markIndex) {

@@ -9,14 +9,14 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads every entry that can be read from a segment file, including those that follow damage. Changes nothing on the disk. */
+/** Reads every readable entry of a log segment file, including those after a damaged range. Does not modify the file. */
 final class SalvagedSegment {
     private static final int HEADER_BYTES = 8;
 
-    /** Each entry starts with the tag of its term, which saves computing checksums at most offsets of a damaged range. */
+    /** The first byte of every entry, the tag of its term. Checking it saves computing checksums at most offsets of a damaged range. */
     private static final byte TERM_TAG = 0x08;
 
-    /** The search for a flipped bit takes quadratic time: seconds for this size. */
+    /** Maximum size of a record in which a flipped bit is corrected. The search takes quadratic time: seconds at this size. */
     private static final int MAX_CORRECTED_BYTES = 1 << 16;
 
     private final String name;
@@ -29,10 +29,11 @@ final class SalvagedSegment {
         this.name = String.valueOf(file.getFileName());
         this.bytes = Files.readAllBytes(file);
         this.warnings = warnings;
-        offset = name.contains(".from-byte-") ? 0 : HEADER_BYTES; // the part that StorageRecovery has cut off
+        // A tail that StorageRecovery has split off has no header.
+        offset = name.contains(".from-byte-") ? 0 : HEADER_BYTES;
         end = bytes.length;
         while (end > 0 && bytes[end - 1] == 0) {
-            end--; // preallocated
+            end--; // skip the preallocated zeros
         }
     }
 

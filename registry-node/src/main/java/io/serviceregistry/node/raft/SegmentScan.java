@@ -11,7 +11,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of a segment file is intact. The file is a header, then {@linkplain LogRecords records}, then zeros that Ratis wrote ahead.
+ * The result of checking a log segment file. The file consists of a header, {@linkplain LogRecords records}, and preallocated zeros.
  *
  * @param intactBytes the length of the header and the intact records that follow it
  * @param last the last of these records; null if there is none
@@ -22,7 +22,7 @@ record SegmentScan(
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /** Reads the whole file. Changes nothing. */
+    /** Scans the whole segment file without modifying it. */
     static SegmentScan of(Segment segment) throws IOException {
         long intactBytes = 0;
         TermIndex last = null;
@@ -68,7 +68,7 @@ record SegmentScan(
     }
 
     /**
-     * Returns a position that the last entry of the file did not exceed before any damage, or null if that cannot be told.
+     * Returns an upper bound of the position of the file's last entry before any damage, or null if it is unknown.
      *
      * @param term the node's current term, which no entry exceeds
      */

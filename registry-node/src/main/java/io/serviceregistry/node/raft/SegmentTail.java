@@ -4,27 +4,27 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies the bytes that follow the last intact record of a segment file.
+ * Classifies the bytes that follow the last intact record of a log segment file.
  *
- * <p>Ratis writes zeros ahead, and acknowledges an entry only after an fsync. After a power cut, each sector of a write without fsync
- * therefore has either its new content or still its zeros, in any combination. A bad record is torn if it touches such a zero sector,
- * unless a flipped bit explains it as well.
+ * <p>Ratis preallocates the file with zeros, and acknowledges an entry only after an fsync. After a power loss, each sector of an unsynced
+ * write therefore holds either its new content or zeros, in any combination. A bad record is torn if it touches such a zero sector, unless
+ * a flipped bit explains it as well.
  *
  * @param finalRecord the intact record at the very end of the bytes; null if there is none
- * @param isOneRecord whether the length of the first, bad record spans all bytes that are not zero
+ * @param isOneRecord whether the length of the first, bad record spans all non-zero bytes
  */
 record SegmentTail(Kind kind, @Nullable TermIndex finalRecord, boolean isOneRecord) {
     /** The smallest unit that a disk writes atomically. */
     static final int SECTOR_BYTES = 512;
 
     enum Kind {
-        /** Only zeros. */
+        /** Only zeros follow the last intact record. */
         EMPTY,
-        /** One bit is set among the zeros. No record was there. */
+        /** A single bit is set among the zeros, so no record was lost. */
         STRAY_BIT,
-        /** A write that a power cut interrupted. */
+        /** A power loss interrupted a write. */
         TORN,
-        /** Anything else: acknowledged entries may be among the bytes. */
+        /** Any other damage. Acknowledged entries may be affected. */
         DAMAGED
     }
 
@@ -57,13 +57,16 @@ record SegmentTail(Kind kind, @Nullable TermIndex finalRecord, boolean isOneReco
                 offset > 0 && endsAt(bytes, 0, used));
     }
 
-    /** A checksum can end with zero bytes. */
+    /** Returns whether the record at {@code start} ends with the last non-zero byte, allowing for zero bytes at the end of its checksum. */
     private static boolean endsAt(byte[] bytes, int start, int used) {
         int end = start + LogRecords.size(bytes, start);
         return end >= used && end < used + LogRecords.CHECKSUM_BYTES;
     }
 
-    /** The part of the first sector before the record belongs to earlier records. Bytes beyond the end of the file count as zeros. */
+    /**
+     * Returns whether the record overlaps a sector of zeros. Ignores the part of the first sector that belongs to earlier records. Bytes
+     * beyond the end of the file count as zeros.
+     */
     private static boolean touchesZeroSector(byte[] bytes, long offset, int length) {
         int from = 0;
         for (int to = SECTOR_BYTES - (int) (offset % SECTOR_BYTES); from < length; to += SECTOR_BYTES) {

@@ -7,7 +7,7 @@ import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/** Refuses a message of Raft that is not from the node whose certificate the connection has. */
+/** Rejects a Raft message whose sender id does not match the TLS certificate of its connection. */
 final class SenderGuard extends EnvelopeGuard {
     private final Tls tls;
 

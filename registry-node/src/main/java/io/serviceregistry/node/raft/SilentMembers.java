@@ -13,23 +13,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hangs up on members that do not answer, so that the next message dials them again.
+ * Closes the connections to unresponsive members, so that the next message reconnects.
  *
- * <p>Ratis 3.3.0 never gives up a connection that TCP has not given up: its channels have neither keepalive nor a time in which
- * the other side must greet, and it offers no way to set them. A connection that the kernel took in for a process that was
- * stopped, or whose packets were dropped for a while, can be mute for minutes after the member is back, and elections and
- * followers wait behind it.
+ * <p>Ratis 3.3.0 keeps a connection for as long as TCP does: its channels have neither keepalive nor a handshake timeout, and neither is
+ * configurable. A connection that the kernel accepted for a suspended process, or whose packets were dropped for a while, can stay dead for
+ * minutes after the member is back, and delays elections and replication.
  *
- * <p>A voter whose requests keep failing is treated alike. The connection may lead to another node that has taken over the address, and
- * gRPC looks a name up again only when a connection fails. Without a connection, it waits up to two minutes between attempts.
+ * <p>A voter whose requests keep failing is disconnected too. The connection may lead to another node that has taken over the address, and
+ * gRPC resolves a name again only when a connection fails. Without a connection, gRPC backs off for up to two minutes.
  *
- * <p>Who is silent for another reason loses nothing: messages of Raft may get lost and are sent again. Thread-safe.
+ * <p>An unnecessary disconnect is harmless, because Raft retransmits lost messages. Thread-safe.
  */
 final class SilentMembers {
     private static final Logger LOG = LoggerFactory.getLogger(SilentMembers.class);
     private static final Duration LEAST_PATIENCE_WITH_FOLLOWERS = Duration.ofSeconds(5);
 
-    /** Asked without an answer, for the first and for the last time. */
+    /** The times of the first and the last vote request that a member has not responded to. */
     private record Asked(long firstNanos, long lastNanos) {}
 
     private final Clock clock;
@@ -41,16 +40,16 @@ final class SilentMembers {
     private final Map<RaftPeerId, Long> hungUpNanos = new ConcurrentHashMap<>();
 
     /**
-     * Nobody is silent yet.
+     * Creates an instance that considers all members responsive.
      *
-     * @param requestTimeout how long a voter may be silent
-     * @param electionTimeout the longest
-     * @param hangUp gives up the connections to a member, without waiting
+     * @param requestTimeout how long a voter may be unresponsive
+     * @param electionTimeout the maximum election timeout
+     * @param hangUp closes the connections to a member without blocking
      */
     SilentMembers(Clock clock, Duration requestTimeout, Duration electionTimeout, Consumer<RaftPeerId> hangUp) {
         this.clock = clock;
         this.patienceWithVotersNanos = requestTimeout.toNanos();
-        // A follower answers twice within the least election timeout, if it can.
+        // A healthy follower responds twice within the minimum election timeout.
         Duration manyHeartbeats = electionTimeout.multipliedBy(2);
         this.patienceWithFollowersNanos = manyHeartbeats.compareTo(LEAST_PATIENCE_WITH_FOLLOWERS) > 0
                 ? manyHeartbeats.toNanos()
@@ -58,7 +57,7 @@ final class SilentMembers {
         this.hangUp = hangUp;
     }
 
-    /** A member is asked for its vote. What it was asked long ago, in another election, has no part in this. */
+    /** Records a vote request to a member. Requests of an election long ago are forgotten. */
     void asked(RaftPeerId voter) {
         long now = clock.monotonicNanos();
         voters.compute(
@@ -68,13 +67,13 @@ final class SilentMembers {
                         now));
     }
 
-    /** A member has granted or denied its vote. */
+    /** Records that a member has granted or denied its vote. */
     void answered(RaftPeerId voter) {
         voters.remove(voter);
         failingSinceNanos.remove(voter);
     }
 
-    /** A request for a vote has failed, with an error from whoever is at the member's address or for lack of a connection. */
+    /** Records that a vote request failed, with an error from the node at the member's address or for lack of a connection. */
     void failed(RaftPeerId voter, Status status) {
         voters.remove(voter);
         long now = clock.monotonicNanos();
@@ -86,7 +85,7 @@ final class SilentMembers {
                 () -> "requests for its vote fail with " + status.getCode() + ": " + status.getDescription());
     }
 
-    /** Nobody waits for a member's vote any longer. An election gives up much earlier than a request does, and asks again. */
+    /** Records that a vote request timed out or was cancelled. An election round times out long before its requests do, and retries. */
     void unanswered(RaftPeerId voter) {
         Asked asked = voters.get(voter);
         if (asked != null) {
@@ -94,7 +93,7 @@ final class SilentMembers {
         }
     }
 
-    /** A leader's look at its followers. */
+    /** Disconnects the followers that have been unresponsive for too long. Called on the leader. */
     void look(Iterable<ServerRpcProto> followers) {
         for (ServerRpcProto follower : followers) {
             silent(
@@ -118,7 +117,7 @@ final class SilentMembers {
         if (silentNanos >= patienceNanos && (before == null || now - before >= patienceNanos)) {
             hungUpNanos.put(member, now);
             boolean answeredSince = before == null || now - before > silentNanos;
-            if (answeredSince) { // of a member that is down it would be said for ever
+            if (answeredSince) { // log only once while a member is down
                 LOG.info("Hung up on {}: {}", member, reason.get());
             }
             hangUp.accept(member);

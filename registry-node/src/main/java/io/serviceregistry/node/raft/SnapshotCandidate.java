@@ -6,15 +6,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The image that is to become the next snapshot, held back until a comparison with the other nodes has found the state right
- * at its index or later: a node starts from its snapshots and sends them to others, so a wrong one would outlive every
- * restart. Confined to the thread of apply.
+ * Holds back the image for the next snapshot until a consistency check has confirmed the state at its index or later. Nodes start from
+ * snapshots and send them to others, so a diverged snapshot would survive every restart. Confined to the apply thread.
  *
- * <p>When no comparison comes about, because too few nodes answer, the log must not grow without end either: after a while the
- * image goes out unconfirmed. One that is found wrong is dropped, and none follows until the state is trusted again.
+ * <p>If too few nodes respond for a check, the image is released unconfirmed after a timeout, so that the log does not grow without bound.
+ * If the state has diverged, the image is dropped, and no snapshot is taken until the state is trusted again.
  */
 final class SnapshotCandidate {
-    /** A comparison takes seconds, in an idle registry half a minute. */
+    /** Maximum time to wait for a consistency check, which normally takes seconds, or half a minute in an idle registry. */
     static final long UNCONFIRMED_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final StateJudge judge;
@@ -26,9 +25,9 @@ final class SnapshotCandidate {
     }
 
     /**
-     * The image to write now; null when there is none.
+     * Returns the image to write as a snapshot now, or null if there is none.
      *
-     * @param due whether a snapshot is due; once it was, the image of that moment is held until it goes out
+     * @param due whether a snapshot is due; if so, the current image is retained until it can be written
      */
     @Nullable
     StateImage next(StateImage image, boolean due, long nowNanos) {
@@ -49,7 +48,7 @@ final class SnapshotCandidate {
         return candidate;
     }
 
-    /** The state was replaced: nothing of the former one is kept. */
+    /** Discards the pending image, because the state was replaced. */
     void drop() {
         held = null;
     }

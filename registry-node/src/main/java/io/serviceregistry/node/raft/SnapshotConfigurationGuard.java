@@ -13,17 +13,15 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Makes the membership that arrives with a snapshot a part of that snapshot.
+ * Ties the membership that arrives with a snapshot to the index of that snapshot.
  *
- * <p>Each chunk carries the leader's current configuration, whose index is beyond the snapshot after any later election. Ratis 3.3.0
- * files it under that index, and drops it again with the next append ({@code ServerState.updateConfiguration}). The follower then falls
- * back to the members that it knew before the snapshot, and removed members can elect it. This guard therefore lowers the index to that
- * of the snapshot. Using a configuration early is safe: a majority of its voters has the change that led to it, and does not vote for a
- * log that lacks it.
+ * <p>Each chunk carries the leader's current configuration, whose index is beyond the snapshot after any later election. Ratis 3.3.0 stores
+ * it under that index, and drops it again with the next append ({@code ServerState.updateConfiguration}). The follower then falls back to
+ * its membership from before the snapshot, and removed members can elect it. This guard therefore lowers the index to that of the snapshot.
+ * Using a configuration early is safe: a majority of its voters has the change that led to it, and does not vote for a log that lacks it.
  *
- * <p>Ratis also adopts the configuration with every chunk. A transfer that breaks off would overwrite the only record of the membership
- * that belongs to the follower's own snapshot. This guard passes it on with the last chunk only, after {@link ConfigurationFile} has
- * saved it.
+ * <p>Ratis also adopts the configuration with every chunk. An aborted transfer would overwrite the only record of the membership that
+ * belongs to the follower's own snapshot. This guard passes it on with the last chunk only, after {@link ConfigurationFile} has saved it.
  *
  * <p>Must run inside {@link TermOrderGuard}, and inside {@link LateChunks}, which needs the original index. Thread-safe.
  */
@@ -43,7 +41,7 @@ final class SnapshotConfigurationGuard implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             @Override
-            @SuppressWarnings("unchecked") // a request of the same type
+            @SuppressWarnings("unchecked") // the replacement has the same message type
             public void onMessage(Q message) {
                 super.onMessage(
                         message instanceof InstallSnapshotRequestProto chunk

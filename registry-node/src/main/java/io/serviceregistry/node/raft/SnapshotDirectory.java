@@ -22,17 +22,17 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's snapshots on the disk. The newest by its name is the one that counts; whether it is whole is said by its own
- * footer alone, see {@link SnapshotFile}.
+ * The snapshot files of a node. The file name determines the newest one, and only its own footer determines whether it is intact (see
+ * {@link SnapshotFile}).
  *
- * <p>Ratis has such a class too, which believes an MD5 file beside each snapshot: without one it takes an older snapshot,
- * or one unchecked, and because of one that it cannot read it takes none at all and starts empty. Here no file beside a
- * snapshot decides anything, and a directory that cannot be read is an error.
+ * <p>Replaces Ratis' class, which relies on an MD5 file next to each snapshot. If that file is missing, Ratis uses an older snapshot or an
+ * unverified one. If it is unreadable, Ratis uses no snapshot and starts empty. This class ignores MD5 files, and treats an unreadable
+ * directory as an error.
  *
- * <p>Thread-safe; one thread at a time adds.
+ * <p>Thread-safe, but only one thread at a time may add snapshots.
  */
 final class SnapshotDirectory implements StateMachineStorage {
-    /** One may be on its way to another node while the next is written. */
+    /** Number of snapshots to retain. An older one may be in transfer to another node while the next is written. */
     static final int KEPT = 3;
 
     private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
@@ -42,9 +42,7 @@ final class SnapshotDirectory implements StateMachineStorage {
     private volatile @Nullable SnapshotInfo latest;
 
     /**
-     * Snapshots of one node.
-     *
-     * @param sending told of a snapshot when Ratis begins to send it to another node; must not block
+     * @param sending called when Ratis reads a snapshot to send it to another node; must not block
      */
     SnapshotDirectory(Consumer<Path> sending) {
         this.sending = sending;
@@ -55,7 +53,7 @@ final class SnapshotDirectory implements StateMachineStorage {
         open(storage.getStorageDir().getStateMachineDir().toPath());
     }
 
-    /** Looks into the directory, in which nobody writes yet. */
+    /** Opens the directory, and deletes unfinished snapshots. No snapshot may be in progress. */
     void open(Path snapshots) throws IOException {
         directory = snapshots;
         Files.createDirectories(snapshots);
@@ -63,23 +61,23 @@ final class SnapshotDirectory implements StateMachineStorage {
         reload();
     }
 
-    /** Looks again, after Ratis has put another directory in the place of the former. */
+    /** Finds the newest snapshot again, after Ratis has replaced the directory. */
     void reload() throws IOException {
         List<Found> found = find();
         latest = found.isEmpty() ? null : found.get(0).toInfo(sending);
     }
 
-    /** The file for a snapshot at that position. */
+    /** Returns the path of the snapshot at a log position. */
     Path file(TermIndex position) {
         return opened().resolve(name(position));
     }
 
-    /** The name of a snapshot at that position. */
+    /** Returns the file name of the snapshot at a log position. */
     static String name(TermIndex position) {
         return "snapshot." + position.getTerm() + '_' + position.getIndex();
     }
 
-    /** A snapshot has been written to its {@link #file}; older ones than the newest change nothing. */
+    /** Registers a snapshot that has been written to its {@link #file}. Has no effect unless it is the newest. */
     synchronized void added(TermIndex position) {
         SnapshotInfo before = latest;
         if (before == null || before.getIndex() < position.getIndex()) {
@@ -92,7 +90,7 @@ final class SnapshotDirectory implements StateMachineStorage {
         return latest;
     }
 
-    /** Formatting is Ratis' part; there is nothing of ours to do. */
+    /** Does nothing, because Ratis formats the storage itself. */
     @Override
     public void format() {}
 
@@ -106,7 +104,7 @@ final class SnapshotDirectory implements StateMachineStorage {
         for (Found old : found.subList(Math.min(count, found.size()), found.size())) {
             Files.deleteIfExists(old.file());
         }
-        // Ratis writes a digest beside a snapshot that it has received.
+        // Ratis writes an MD5 file next to each snapshot that it receives.
         try (DirectoryStream<Path> digests =
                 Files.newDirectoryStream(opened(), "snapshot.*" + MD5FileUtil.MD5_SUFFIX + '*')) {
             for (Path digest : digests) {
@@ -115,7 +113,7 @@ final class SnapshotDirectory implements StateMachineStorage {
         }
     }
 
-    /** The index in the name of a snapshot, of part of one too; -1 when it is not such a name. */
+    /** Returns the log index in the file name of a complete or partial snapshot, or -1 for any other name. */
     static long index(Path file) {
         Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
         try {
@@ -134,7 +132,7 @@ final class SnapshotDirectory implements StateMachineStorage {
         return TermIndex.valueOf(LogSegments.numberIn(file, name.group(1)), LogSegments.numberIn(file, name.group(2)));
     }
 
-    /** The snapshots in a directory, the newest first. Changes nothing. */
+    /** Returns the snapshots in a directory, newest first. Read-only. */
     static List<Path> files(Path directory) throws IOException {
         return find(directory).stream().map(Found::file).toList();
     }
@@ -173,8 +171,8 @@ final class SnapshotDirectory implements StateMachineStorage {
     }
 
     /**
-     * What Ratis knows of a snapshot. Its files are asked for when one is sent, and only then. It has no MD5: Ratis then
-     * makes one of the bytes it reads, for the way; the footer says on arrival whether they are right.
+     * Describes a snapshot to Ratis, and detects transfers, because Ratis requests the files only to send them. Has no MD5, so Ratis
+     * computes one for the transfer. The receiver verifies the content by the footer.
      */
     private static final class Info extends FileListSnapshotInfo {
         private final Path file;

@@ -14,19 +14,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What Ratis does on the disk while it installs the snapshot of another node, and what it leaves undone.
+ * Makes the installation of a received snapshot crash-safe. Ratis performs these steps:
  *
  * <pre>
- * tmp/snapshot-REQUEST/   the chunks as they arrive, without fsync; an MD5 file after the last
- * sm -> sm.tmpTIME        the former snapshots make room
+ * tmp/snapshot-REQUEST/        chunks are written without fsync, then an MD5 file
+ * sm -> sm.tmpTIME             the old snapshots are moved aside
  * tmp/snapshot-REQUEST -> sm
- * sm.tmpTIME              is deleted
+ * sm.tmpTIME                   is deleted
  * </pre>
  *
- * A node that stops after the second line has no snapshots; one that stops anywhere leaves files that nobody deletes; and
- * a snapshot that does not survive the loss of power takes the place of one that does. So a received snapshot is made
- * durable and looked through before the second line, and a node that starts goes back to the former state. An arrival that
- * breaks off goes with the next one, or when the node has a newer snapshot of its own.
+ * <p>A crash after the second step leaves no snapshot, a crash at any step leaves files that are never deleted, and an unsynced snapshot
+ * replaces a durable one. This class therefore fsyncs and verifies a received snapshot before the second step, and rolls back an
+ * interrupted installation at startup. An aborted transfer is deleted with the next installation, or when the node takes a newer snapshot
+ * itself.
  *
  * <p>Thread-safe.
  */
@@ -37,19 +37,21 @@ final class SnapshotInstall {
     private final Path snapshots;
     private final Path received;
 
-    /** In the directory of a Raft group. */
+    /**
+     * @param root the directory of the Raft group
+     */
     SnapshotInstall(Path root, Path snapshots, Path received) {
         this.root = root;
         this.snapshots = snapshots;
         this.received = received;
     }
 
-    /** With the layout that Ratis gives the directory of a Raft group. */
+    /** Returns an instance for Ratis' standard layout of a Raft group's directory. */
     static SnapshotInstall in(Path group) {
         return new SnapshotInstall(group, group.resolve("sm"), group.resolve("tmp"));
     }
 
-    /** Undoes an install that was under way when the node stopped. Before anyone looks for snapshots. */
+    /** Rolls back or cleans up an installation that a crash interrupted. Must be called before the snapshots are listed. */
     void recover() throws IOException {
         for (Path former : found(root, snapshots.getFileName() + ".tmp*")) {
             if (Files.notExists(snapshots)) {
@@ -63,10 +65,9 @@ final class SnapshotInstall {
     }
 
     /**
-     * Makes sure that the one snapshot that has arrived whole may take the place of ours, and that it survives a loss of
-     * power. What is left of others, which did not arrive, is deleted. To be called while no chunk is being written.
+     * Fsyncs and verifies the completely received snapshot, and deletes incomplete ones. Must not be called while a chunk is being written.
      *
-     * @throws IOException when there is none or it is damaged; it is deleted then, and ours stay
+     * @throws IOException if no snapshot is complete, or if it is damaged; it is then deleted, and the local snapshots are unchanged
      */
     synchronized void admit() throws IOException {
         int whole = 0;
@@ -85,7 +86,7 @@ final class SnapshotInstall {
         }
     }
 
-    /** Deletes all that has arrived. To be called while no chunk is being written. */
+    /** Deletes all received snapshots, complete or not. Must not be called while a chunk is being written. */
     synchronized void refuse() throws IOException {
         for (Path arrived : found(received, "snapshot-*")) {
             FileUtils.deleteFully(arrived);
@@ -93,8 +94,8 @@ final class SnapshotInstall {
     }
 
     /**
-     * Deletes what has arrived of snapshots that are not newer than our own of {@code index}: Ratis takes no further chunk
-     * of them. One that is whole stays, it may be on its way into place; what cannot be deleted now goes the next time.
+     * Deletes incomplete transfers that are not newer than the local snapshot at {@code index}, because Ratis accepts no further chunks of
+     * them. Keeps complete ones, whose installation may be in progress. A failed deletion is retried by the next call.
      */
     synchronized void dropOutlived(long index) {
         try {

@@ -18,9 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the newest snapshot in the background while the rest of the node is built. It writes nothing and decides nothing: if it has
- * failed, or if the file has been replaced meanwhile, {@link #readState} reads the requested file as if there were no preload.
- * Thread-safe.
+ * Reads the newest snapshot in the background while the rest of the node is built. This is only a read-only optimization: if it fails, or
+ * if the file is replaced meanwhile, {@link #readState} reads the requested file itself. Thread-safe.
  */
 public final class SnapshotPreload {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotPreload.class);
@@ -38,7 +37,7 @@ public final class SnapshotPreload {
 
     private final CompletableFuture<Optional<Identity>> verified = new CompletableFuture<>();
 
-    /** Null once it has been used: a state is mutable, and must not stay in memory after it is replaced. */
+    /** The preloaded state; null once it has been used, because a state is mutable and must not stay in memory after it is replaced. */
     private final AtomicReference<@Nullable CompletableFuture<Optional<Loaded>>> pending = new AtomicReference<>();
 
     private SnapshotPreload() {}
@@ -50,7 +49,7 @@ public final class SnapshotPreload {
         return none;
     }
 
-    /** Starts to read the newest snapshot below {@link RaftSettings#storageDir}, if there is one. */
+    /** Starts reading the newest snapshot in the Raft storage directory, if there is one. */
     public static SnapshotPreload start(Path storageDir, String clusterId, Executor executor) {
         SnapshotPreload preload = new SnapshotPreload();
         preload.pending.set(CompletableFuture.supplyAsync(() -> preload.load(storageDir, clusterId), executor)
@@ -77,12 +76,15 @@ public final class SnapshotPreload {
         }
     }
 
-    /** As {@link SnapshotFile#isIntact}. Waits for the preload's checksum instead of computing the same one again. */
+    /**
+     * Returns whether a snapshot is intact, like {@link SnapshotFile#isIntact}. Waits for the preload's checksum instead of computing it
+     * again.
+     */
     boolean isIntact(Path file) throws IOException {
         return verified.join().equals(Optional.of(Identity.of(file))) || SnapshotFile.isIntact(file);
     }
 
-    /** As {@link SnapshotFile#readState}. The first call waits for the preload. */
+    /** Returns the state in a snapshot, like {@link SnapshotFile#readState}. The first call waits for the preload. */
     RegistryState readState(Path file, String clusterId) throws IOException {
         CompletableFuture<Optional<Loaded>> first = pending.getAndSet(null);
         Optional<Loaded> loaded = first == null ? Optional.empty() : first.join();

@@ -27,13 +27,16 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
  * all of that time, and starts from the beginning after any failure. Used once, by one thread, which it blocks.
  */
 final class SnapshotTransfer {
-    /** Each chunk and its reply serve as a heartbeat. At 256 kbit/s one takes the default minimum election timeout. */
+    /**
+     * Size of a snapshot chunk. Each chunk and its reply serve as a heartbeat: at 256 kbit/s, one takes the default minimum election
+     * timeout.
+     */
     static final int CHUNK_BYTES = 16 << 10;
 
-    /** 1 MiB, which carries 10 MB/s at a round-trip time of 100 ms. */
+    /** Maximum number of chunks in flight: 1 MiB, which allows 10 MB/s at a round-trip time of 100 ms. */
     private static final int MAX_UNACKNOWLEDGED = 64;
 
-    /** If the follower needs longer to verify the whole file, the next transfer finds the snapshot installed. */
+    /** Maximum time to wait for a reply. If the follower needs longer to verify the whole file, the next transfer finds it installed. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
     private final Iterator<InstallSnapshotRequestProto> chunks;
@@ -56,7 +59,7 @@ final class SnapshotTransfer {
     }
 
     /**
-     * Returns the reply that ends the transfer: success for the last chunk, or any other result for any chunk.
+     * Runs the transfer, and returns the final reply: success for the last chunk, or any other result for any chunk.
      *
      * @throws IOException if a connection fails or stalls without progress, or this node is no longer the leader
      */
@@ -82,7 +85,7 @@ final class SnapshotTransfer {
                 RaftServerProtocolServiceGrpc.newStub(channel).installSnapshot(replies);
         unacknowledged.forEach(requests::onNext);
         while (true) {
-            // The first reply tells whether the follower needs the snapshot at all.
+            // The first reply shows whether the follower needs the snapshot at all.
             int window = acknowledged == 0 ? 1 : MAX_UNACKNOWLEDGED;
             while (unacknowledged.size() < window && chunks.hasNext()) {
                 unacknowledged.add(nextChunk());

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks and repairs the Raft files of a node before Ratis opens them (ADR 0026). Blocks on the disk.
+ * Checks and repairs the Raft files of a node before Ratis opens them (ADR 0026). Blocks on disk I/O.
  *
- * <p>If a repair may remove an acknowledged entry, the {@link VotingFence} is on the disk first. A crash during a repair therefore only
- * leads to another repair.
+ * <p>If a repair may remove an acknowledged entry, the {@link VotingFence} is persisted first. A crash during a repair therefore only leads
+ * to another repair.
  */
 final class StorageRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(StorageRecovery.class);
@@ -47,7 +47,8 @@ final class StorageRecovery {
         requireTerm(term, committed.orElse(Mark.NONE));
         requireTerm(term, lastAcknowledged.orElse(Mark.NONE));
 
-        // Behind a fence the log may end before the marks. But a repairing node also acknowledges entries beyond it.
+        // While the fence is active, the log may end before the marks. Entries acknowledged beyond the fence must still
+        // exist.
         LogCheck log = LogCheck.of(
                 group,
                 term,
@@ -78,7 +79,7 @@ final class StorageRecovery {
     }
 
     /**
-     * Repairs what can be repaired.
+     * Checks the Raft files, and repairs them where possible.
      *
      * @param firstVoters the number of voters to assume if no membership is stored yet
      * @throws DamagedLogException if the node cannot start safely; its log and snapshots are unchanged then
@@ -89,7 +90,7 @@ final class StorageRecovery {
                 storageDir, storageDir.resolve(RatisNode.groupUuid(clusterId).toString()), firstVoters, preload);
     }
 
-    /** Such a file is outside the Raft directory, so that it outlives the loss of that directory. */
+    /** Returns the path of a file next to the Raft directory, so that the file survives the loss of that directory. */
     static Path beside(Path storageDir, String suffix) {
         return storageDir.resolveSibling(storageDir.getFileName() + "." + suffix);
     }
@@ -102,7 +103,7 @@ final class StorageRecovery {
         }
     }
 
-    /** No fence helps a node that has forgotten its vote: it could vote twice in one term. */
+    /** Fails if the stored term is below that of a mark. Such a node could vote twice in one term, which the fence cannot prevent. */
     private void requireTerm(long term, Mark mark) throws DamagedLogException {
         if (term < mark.term()) {
             throw new DamagedLogException(group + " has term " + term + ", but this node was in term " + mark.term()

@@ -10,19 +10,18 @@ import java.nio.file.StandardOpenOption;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
-/** Makes durable what Ratis writes and does not make so itself. Everything here blocks on the disk. */
+/** Fsyncs files and directories that Ratis writes but does not make durable. All methods block on disk I/O. */
 final class StoredFiles {
     private static final int BLOCK_BYTES = 1 << 16;
 
     private StoredFiles() {}
 
     /**
-     * Makes what an earlier run left survive a loss of power, before this run relies on it: Ratis takes every entry that it can read
-     * for one that is on the disk.
+     * Makes the files of an earlier run durable, because Ratis assumes that every readable entry is on disk.
      *
-     * <p>It may be in memory only. A process that was killed had not forced it yet; and after an fsync has failed, the system may
-     * call pages clean that never reached the disk, and the next fsync succeeds without writing them. So the open end
-     * of the log is written again, the same bytes to the same place; all before it was forced when it was closed.
+     * <p>The data may exist only in the page cache. The process may have been killed before its fsync. After a failed fsync, the kernel may
+     * also mark unwritten pages as clean, so that the next fsync succeeds without writing them. The open log segment is therefore rewritten
+     * in place. Earlier segments were fsynced when they were closed.
      */
     static void makeDurable(RaftStorage storage) throws IOException {
         RaftStorageDirectory directory = storage.getStorageDir();
@@ -51,7 +50,7 @@ final class StoredFiles {
         }
     }
 
-    /** Makes the name of a file survive a loss of power. */
+    /** Fsyncs the directory that contains a file, so that the file's name survives a power loss. */
     static void forceDirectoryOf(Path file) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory != null) {
@@ -59,7 +58,7 @@ final class StoredFiles {
         }
     }
 
-    /** Makes the names in a directory survive a loss of power. */
+    /** Fsyncs a directory, so that its entries survive a power loss. */
     static void force(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

@@ -14,15 +14,17 @@ import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * The log of a member that does not run, as its files hold it: as much of it as is kept, after the oldest snapshot that it goes on
- * from. Reads, and changes nothing. Blocks on the disk.
+ * Reads the retained log of a stopped member for export, starting from the oldest snapshot that it continues. Read-only. Blocks on disk
+ * I/O.
  */
 public final class StoredLog {
     private final String clusterId;
     private final Path current;
     private final Path snapshots;
 
-    /** @param storageDir as in {@link RaftSettings} */
+    /**
+     * @param storageDir the directory of the Raft log and snapshots
+     */
     public StoredLog(Path storageDir, String clusterId) {
         Path group = storageDir.resolve(RatisNode.groupUuid(clusterId).toString());
         this.clusterId = clusterId;
@@ -31,10 +33,10 @@ public final class StoredLog {
     }
 
     /**
-     * Writes all of it.
+     * Exports the base snapshot, if one is needed, and all entries after it.
      *
-     * @return how many entries
-     * @throws DamagedLogException when the log is not whole, or a snapshot is missing that it goes on from
+     * @return the number of exported entries
+     * @throws DamagedLogException if the log is damaged or incomplete, or the snapshot that it continues is missing
      */
     public long export(String nodeId, LogExport to) throws IOException {
         List<Path> states = Files.isDirectory(snapshots) ? SnapshotDirectory.files(snapshots) : List.of();
@@ -57,7 +59,10 @@ public final class StoredLog {
         return to.end();
     }
 
-    /** The oldest snapshot that entries from this one on follow without a gap; none when they are all that there are. */
+    /**
+     * Returns the oldest snapshot that a log starting at {@code first} continues without a gap. Returns empty if there is none, or if the
+     * log starts at index 0.
+     */
     private static Optional<Path> stateBefore(long first, List<Path> newestFirst) {
         List<Path> leading = new ArrayList<>(newestFirst);
         leading.removeIf(file -> first == 0 || SnapshotDirectory.index(file) < first - 1);

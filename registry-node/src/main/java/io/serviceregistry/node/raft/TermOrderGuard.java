@@ -13,72 +13,71 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Keeps this node from voting, for another or for itself, while entries of an earlier term are on their way into its log.
+ * Prevents this node from voting, for another node or for itself, while entries of an earlier term are being appended to its log.
  *
- * <p><b>Why it is needed.</b> Ratis 3.3.0 checks the term of a leader's entries under the lock of its division, lets go of the
- * lock, and then appends ({@code RaftServerImpl.appendEntriesAsync}). In between, the node may help to elect a leader of a higher
- * term by a log that does not hold the entries yet, then append them, and acknowledge them to the former leader. That one counts
- * a majority and acknowledges the write; the new leader, elected without it, overwrites it. And if the new leader is this node, the
- * old entries cut off its own log what it has acknowledged since.
+ * <p><b>Why it is needed.</b> Ratis 3.3.0 checks the term of a leader's entries under the division lock, releases the lock, and then
+ * appends them ({@code RaftServerImpl.appendEntriesAsync}). In between, the node may vote in a higher term based on a log that lacks the
+ * entries, then append them and acknowledge them to the former leader. That leader counts a majority and acknowledges the write, and the
+ * new leader, elected without it, overwrites it. If the new leader is this node, the old entries truncate entries that it has acknowledged
+ * since.
  *
- * <p><b>Why it is enough.</b> A write is lost only if some node acknowledged its entry in term T and helped to elect a leader of a
- * later term by a log without it. One lock stands around each message that carries entries, each vote, each order to start an
- * election and each chunk of a snapshot: from the check of the term to the place in the log in memory, where whoever compares logs
- * finds the entry. (That it is not on the disk yet does no harm: it is acknowledged only when it is: {@link UnforcedEntries}.)
- * Every vote that this node gives takes part in that lock:
+ * <p><b>Why it is sufficient.</b> A write is lost only if some node acknowledged its entry in term T, and helped to elect a leader of a
+ * later term based on a log without it. One lock covers each append with entries, each vote request, each request to start an election and
+ * each snapshot chunk, from the term check until the entry is in the in-memory log, where log comparisons see it. (The entry need not be on
+ * disk yet, because it is not acknowledged until it is; see {@code UnforcedEntries}.) Every vote of this node synchronizes on that lock:
  *
  * <ul>
- *   <li><b>For another</b>: the vote is such a message. It raises the term and compares the logs within the lock. Entries that had
- *       it before are in the log; those that get it later are refused.
- *   <li><b>For itself</b>: whatever made the node a candidate, be it Ratis' timer, the order of a leader that hands over, or
- *       {@link PromptElection}, Ratis raises the term, then writes the vote, and only then reads its configuration and the end of its
- *       log, by which it asks the others ({@code ServerState.initElection}, {@code LeaderElection.askForVotes}). {@link VoteFile} writes
- *       that vote, and before it does, it has waited here ({@link #awaitEntries}). Entries that were checked before the term rose are in
- *       the log by then, and so is the configuration that came with a snapshot; later ones are refused.
+ *   <li><b>For another node</b>: the vote request raises the term and compares the logs under the lock. Appends that held the lock earlier
+ *       are in the log, and later ones are rejected.
+ *   <li><b>For itself</b>: whether Ratis' timer, a leadership transfer or {@link PromptElection} made the node a candidate, Ratis raises
+ *       the term, persists the vote, and only then reads the configuration and the last log entry for its vote requests
+ *       ({@code ServerState.initElection}, {@code LeaderElection.askForVotes}). {@link VoteFile} waits for the lock ({@link #awaitEntries})
+ *       before it persists that vote. By then, entries that were checked before the term rose are in the log, and the configuration of a
+ *       received snapshot is in effect. Later ones are rejected.
  * </ul>
  *
- * A candidate that hears of a leader or of a later candidate is one no more: it does not wait any longer, as what it still writes
- * elects nobody. That a follower's timer calls no election while an append is outstanding ({@code FollowerState.outstandingOp}) is
- * of use, and nothing rests on it. A leader appends its own entries under the division's lock, as votes do.
+ * <p>A candidate that learns of a leader or of a later candidate steps down and stops waiting, because its vote can no longer elect it.
+ * Ratis' follower timer starts no election while an append is outstanding ({@code FollowerState.outstandingOp}); this helps, but safety
+ * does not depend on it. A leader appends its own entries under the division lock, which votes also require.
  *
- * <p>A later leader's entries or snapshot cannot get between either, and so an old append cannot cut off what a later leader
- * has written. Its heartbeats could raise the commit index in between, over entries that the old append then cuts off: so a
- * heartbeat of a higher term than that of the entries that came last waits for them. Other heartbeats pass freely, and so do
- * pre-votes, which promise nothing.
+ * <p>A later leader's entries or snapshot cannot interleave either, so an old append cannot truncate them. That leader's heartbeats could
+ * advance the commit index over entries that the old append then truncates, so a heartbeat also acquires the lock if its term is higher
+ * than that of the most recent entries. Other heartbeats bypass the lock, and so do pre-votes, which are not binding.
  *
- * <p><b>Why it does not block for long.</b> Who waits here waits in a thread of gRPC's unbounded pool, one for each call, or in one
- * that was made for an election; heartbeats have a call of their own ({@code heartbeat.channel}): no thread that the holder needs is
- * taken away. The order of locks is this one, then the division's. So nobody may wait here who has the division's: Ratis has it when it
- * starts an election by order, which is why {@link #inOrder} is around such a call within the process. The holder waits for the lock
- * of the division, for the end of the node's own former role, and for room in the queue of the log's writer, which needs neither
- * lock. That former role may be a candidate which waits here: it is one no more, and goes. An ending candidacy may wait for the answer
- * of another node that waits here in turn; Ratis bounds that by the election timeout. The lock is not the division's own, which the
- * threads of a former role need in order to end, and it is fair, so that a stream of entries does not starve a vote.
+ * <p><b>Why it does not block for long.</b> Waiters run on gRPC's unbounded pool, one thread per call, or on a thread created for an
+ * election, and heartbeats use a separate call ({@code heartbeat.channel}). So waiters occupy no thread that the lock owner needs. The lock
+ * order is this lock, then the division lock, so a thread that holds the division lock must not wait here. Ratis holds it when it starts a
+ * forced election, which is why an in-process call to do so is wrapped in {@link #inOrder}. The lock owner may wait for the division lock,
+ * for the node's previous role to shut down, and for space in the log writer's queue, which needs neither lock. The previous role may be a
+ * candidate that waits here; it stops waiting because it is no longer a candidate. A candidacy that shuts down may wait for the response of
+ * another node that waits here in turn; Ratis bounds that by the election timeout. This lock is separate from the division lock, which the
+ * threads of a previous role need in order to exit. It is fair, so that a stream of entries cannot starve a vote.
  *
- * <p><b>What it rests on</b>, to be checked again with each version of Ratis: what is said above of its handlers and of the order in
- * which a candidate does things, and that all messages between nodes come through gRPC. It mends neither a vote that the disk forgets
- * nor an fsync that did not happen.
+ * <p><b>Assumptions</b> to verify for each new Ratis version: the behaviour of its handlers and the order of a candidate's steps as
+ * described above, and that all messages between nodes go through gRPC. This class does not protect against a lost vote or a missing fsync.
  *
- * <p>One for each node. Thread-safe.
+ * <p>One instance per node. Thread-safe.
  */
 final class TermOrderGuard implements ServerInterceptor {
-    private static final long LOOK_MILLIS = 10; // whether it is still worth waiting
+    private static final long LOOK_MILLIS = 10; // how often a waiter checks whether to keep waiting
 
     private final ReentrantLock lock;
 
-    /** The leader's term of the entries that came in last; written by the holder of the lock. */
+    /** The leader's term in the most recent append with entries. Written under the lock. */
     private volatile long entriesTerm;
 
     TermOrderGuard() {
         this(new ReentrantLock(true));
     }
 
-    /** @param lock a fair one */
+    /**
+     * @param lock a fair lock
+     */
     TermOrderGuard(ReentrantLock lock) {
         this.lock = lock;
     }
 
-    /** The one of these that stands before a member; a member without a guard has one that nothing ever holds. */
+    /** Returns the guard in a list of interceptors, or a new, uninstalled guard if the list has none. */
     static TermOrderGuard among(List<? extends ServerInterceptor> interceptors) {
         return interceptors.stream()
                 .filter(TermOrderGuard.class::isInstance)
@@ -93,7 +92,8 @@ final class TermOrderGuard implements ServerInterceptor {
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             private boolean passesFreely;
 
-            // A streamed message is handled when it arrives, a single one when the caller has said that it was all.
+            // Ratis handles a streamed message when it arrives, and a unary one at the half-close, so both take the
+            // lock.
             @Override
             public void onMessage(Q message) {
                 passesFreely = passesFreely(message);
@@ -118,7 +118,7 @@ final class TermOrderGuard implements ServerInterceptor {
         };
     }
 
-    /** Runs what may make this node a candidate, or change its log, when nothing else does. */
+    /** Runs an action that may make this node a candidate or change its log, under the guard's lock. */
     void inOrder(Runnable action) {
         lock.lock();
         try {
@@ -129,11 +129,11 @@ final class TermOrderGuard implements ServerInterceptor {
     }
 
     /**
-     * Waits until no entry is between the check of its term and its place in the log. To be called with the node's new term in force,
-     * and without the division's lock, unless within {@link #inOrder}.
+     * Waits until no entry is between its term check and its append to the log. Must be called after the node's term was raised, and
+     * without the division lock unless inside {@link #inOrder}.
      *
-     * @param isWanted asked again and again: false ends the wait
-     * @return false when it was no longer wanted
+     * @param isWanted polled during the wait; returning false abandons the wait
+     * @return false if the wait was abandoned
      */
     boolean awaitEntries(BooleanSupplier isWanted) {
         boolean interrupted = false;
@@ -142,7 +142,7 @@ final class TermOrderGuard implements ServerInterceptor {
             try {
                 passed = lock.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
-                interrupted = true; // an interrupt ends no wait that a write depends on
+                interrupted = true; // keep waiting: the safety of a write depends on it
             }
         }
         if (passed) {

@@ -17,25 +17,28 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Keeps a follower from acknowledging entries that are in its memory alone.
+ * Prevents a follower from acknowledging entries that it has not yet fsynced.
  *
- * <p>Ratis 3.3.0 waits for the disk only with entries that are new to its log ({@code SegmentedRaftLog.appendImpl}). Entries that come
- * a second time are acknowledged at once. On one stream that answer waits behind the first; after a broken connection the leader sends
- * on another, and would count a majority with the write on one disk. And an entry that replaces another counts as forced when it is
- * merely written, if more wait behind it: a truncation leaves {@code SegmentedRaftLogWorker.WriteLogTasks.index} where it was.
+ * <p>Ratis 3.3.0 waits for the disk only for entries that are new to its log ({@code SegmentedRaftLog.appendImpl}), and acknowledges
+ * retransmitted entries immediately. On one stream, that reply queues behind the first. After a broken connection, however, the leader
+ * retransmits on a new stream, and would count a majority with the write on only one disk. Ratis also treats an entry that replaces another
+ * as fsynced once it is written, if more entries are queued behind it, because a truncation does not reset
+ * {@code SegmentedRaftLogWorker.WriteLogTasks.index}.
  *
- * <p>Such an answer goes out without its index, unless the entries are known to be on the disk. The leader then counts nothing, as for a
- * heartbeat, and the answer to its next entry covers them. Nothing waits here.
+ * <p>This guard removes the match index from a reply unless the entries are known to be on disk. The leader then treats it like a heartbeat
+ * reply, and the reply to its next entry covers them. Never blocks.
  *
- * <p>To stand behind {@link TermOrderGuard}, so that the log does not change between the look and the append. Thread-safe.
+ * <p>Must run inside {@link TermOrderGuard}, so that the log does not change between the check and the append. Thread-safe.
  */
 final class UnforcedEntries implements ServerInterceptor {
     private final Supplier<RaftLog> log;
 
-    /** Of the last leader whose entries replaced others. Until the disk has cut those off, they count in the flush index. */
+    /**
+     * Term of the last leader whose entries replaced others. The flush index counts the replaced entries until they are truncated on disk.
+     */
     private final AtomicLong replacingTerm = new AtomicLong();
 
-    /** Of the last leader of whom a new entry has been written, and so all that the disk had to do before is done. */
+    /** Term of the last leader for which a new entry has been written, which implies that all earlier disk operations are complete. */
     private final AtomicLong writtenTerm = new AtomicLong();
 
     UnforcedEntries(Supplier<RaftLog> log) {
@@ -45,11 +48,11 @@ final class UnforcedEntries implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Set<Long> repeated = ConcurrentHashMap.newKeySet(); // by their call ids, until they are answered
-        AtomicLong leaderTerm = new AtomicLong(); // one for a stream; an answer may name the term before it
+        Set<Long> repeated = ConcurrentHashMap.newKeySet(); // Call ids of retransmissions that await their reply.
+        AtomicLong leaderTerm = new AtomicLong(); // Constant for a stream. A reply may carry the previous term.
         ServerCall<Q, A> answers = new SimpleForwardingServerCall<>(call) {
             @Override
-            @SuppressWarnings("unchecked") // an answer of the same type
+            @SuppressWarnings("unchecked") // the replacement has the same message type
             public void sendMessage(A message) {
                 super.sendMessage(
                         message instanceof AppendEntriesReplyProto reply && !reply.getIsHearbeat()
@@ -79,7 +82,7 @@ final class UnforcedEntries implements ServerInterceptor {
             for (LogEntryProto entry : append.getEntriesList()) {
                 TermIndex held = log.get().getTermIndex(entry.getIndex());
                 if (held == null) {
-                    return true; // or behind a snapshot, and refused
+                    return true; // or covered by a snapshot, in which case Ratis rejects it
                 }
                 if (held.getTerm() != entry.getTerm()) {
                     replacingTerm.accumulateAndGet(append.getLeaderTerm(), Math::max);
@@ -88,7 +91,7 @@ final class UnforcedEntries implements ServerInterceptor {
             }
             return false;
         } catch (IllegalStateException e) {
-            return false; // the log is closed, and Ratis will say so
+            return false; // the log is closed, and Ratis rejects the request
         }
     }
 

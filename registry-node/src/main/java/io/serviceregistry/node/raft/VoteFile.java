@@ -19,18 +19,18 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
 /**
- * Writes term and vote in Ratis' place, so that they survive a loss of power and a failure to write them ends the node.
+ * Persists the Raft term and vote in place of Ratis' own class, so that they survive a power loss and a failed write stops the node.
  *
- * <p><b>Why Ratis' own way is not enough.</b> It does not force the directory after the rename, so that a loss of power right after a
- * vote can forget it. When it fails to write, it keeps the new term and vote in memory, goes on, and may even put a file that was cut
- * off in place of the old one. A node that votes twice in one term can help two leaders into it.
+ * <p><b>Why it is needed.</b> Ratis does not fsync the directory after the rename, so a power loss right after a vote can lose the vote. If
+ * a write fails, Ratis continues with the new term and vote in memory, and may even replace the old file with a truncated one. A node that
+ * votes twice in one term can cause two leaders.
  *
- * <p><b>Why this is enough.</b> Ratis persists before it answers a vote or a leader of a new term, and before it asks for votes
- * itself, always through {@link RaftStorage#getMetadataFile()}. {@link #persist} returns only when
- * file and name are on the disk; when that fails it does not return to Ratis before the fault handler has ended the
- * process, and the old file is still there. What is there never goes back to an earlier term, nor to another vote in the same one.
+ * <p><b>Why it is sufficient.</b> Ratis persists before it replies to a vote request or to the leader of a new term, and before it requests
+ * votes, always through {@link RaftStorage#getMetadataFile()}. {@link #persist} returns only when the file and its directory entry are on
+ * disk. On failure, the fault handler halts the process before control returns to Ratis, and the old file remains. The stored term never
+ * decreases, and the vote never changes within a term.
  *
- * <p>As every candidacy passes here, a vote of this node for itself also waits for what {@link TermOrderGuard} says.
+ * <p>Because every candidacy passes through this class, it also makes a vote for this node wait for the {@code TermOrderGuard}.
  *
  * <p>The file has a checksum and a second copy ({@link RedundantFile}). Ratis and older releases can still read it.
  */
@@ -61,19 +61,19 @@ final class VoteFile implements RaftStorageMetadataFile {
     }
 
     /**
-     * Takes the place of Ratis' own file in a storage, before anything was written to it.
+     * Replaces the metadata file of a Ratis storage. Must be called before Ratis writes to it.
      *
-     * @param self this node
-     * @param beforeOwnVote called before each vote for itself is written; false when it is a candidate no more
-     * @throws IOException when what is there cannot be read or made durable
-     * @throws IllegalStateException when this version of Ratis is built in another way
+     * @param self the id of this node
+     * @param beforeOwnVote called before each vote for this node is written; returns false if it is no longer a candidate
+     * @throws IOException if the existing file cannot be read or made durable
+     * @throws IllegalStateException if the internals of this Ratis version differ
      */
     static VoteFile install(RaftStorage storage, RaftPeerId self, BooleanSupplier beforeOwnVote, FaultHandler faults)
             throws IOException {
         Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(NAME);
         RaftStorageMetadata found = storage.getMetadataFile().getMetadata();
         VoteFile votes = new VoteFile(file, found, self, beforeOwnVote, faults);
-        // What the last run wrote may have been read from memory only.
+        // Rewrite the file, because the last run's write may exist only in the page cache.
         votes.write(found);
         votes.replaceThatOf(storage);
         if (storage.getMetadataFile() != votes) {
@@ -82,7 +82,7 @@ final class VoteFile implements RaftStorageMetadataFile {
         return votes;
     }
 
-    /** Ratis has no setter: its storage keeps the file in a reference, behind one private field each. */
+    /** Installs this file in the storage by reflection, because Ratis has no setter for it. */
     @SuppressWarnings("unchecked")
     private void replaceThatOf(RaftStorage storage) {
         try {
@@ -106,7 +106,7 @@ final class VoteFile implements RaftStorageMetadataFile {
 
     @Override
     public void persist(RaftStorageMetadata metadata) throws IOException {
-        // Without this object's lock, which votes for others need meanwhile.
+        // Waits without this object's lock, which concurrent votes for other nodes need.
         if (self.equals(metadata.getVotedFor()) && beforeOwnVote.getAsBoolean()) {
             stoodFor = metadata.getTerm();
         }
@@ -129,8 +129,8 @@ final class VoteFile implements RaftStorageMetadataFile {
     }
 
     /**
-     * A candidate that has waited brings its vote when the node may have voted for another since, in a later term. That one stands:
-     * a node that forgot it could vote twice, and would count as damaged at its next start.
+     * Returns whether the metadata is newer than the stored one. While a candidate waited, the node may have voted for another node in a
+     * later term. That vote must remain: otherwise the node could vote twice, and would be considered damaged at its next start.
      */
     private boolean isLater(RaftStorageMetadata metadata) {
         return metadata.getTerm() > onDisk.getTerm()
@@ -139,7 +139,10 @@ final class VoteFile implements RaftStorageMetadataFile {
                         && !metadata.equals(onDisk));
     }
 
-    /** A thread of Ratis that is to end is interrupted, which closes what it writes to. That is not the disk's failure. */
+    /**
+     * Writes the metadata, and retries if interrupted. Ratis interrupts threads to stop them, which closes their file channel but is not a
+     * disk failure.
+     */
     private void writeThoughInterrupted(RaftStorageMetadata metadata) throws IOException {
         boolean interrupted = false;
         try {
@@ -169,7 +172,7 @@ final class VoteFile implements RaftStorageMetadataFile {
                 metadata.getVotedFor().toString());
     }
 
-    /** Writes term and vote into Ratis' directory {@code current}. On return they survive a power cut. */
+    /** Writes and fsyncs the term and vote in Ratis' {@code current} directory. */
     static void write(Path current, long term, String votedFor) throws IOException {
         Properties properties = new Properties();
         properties.setProperty("term", Long.toString(term));
@@ -187,7 +190,7 @@ final class VoteFile implements RaftStorageMetadataFile {
         }
     }
 
-    /** Every release writes the file at each start, so its format tells whether an older release ran last. */
+    /** Returns whether an older release ran last. Every release rewrites the file at startup, so its format shows this. */
     static boolean isOfOlderRelease(Path group) throws IOException {
         return stored(group.resolve("current")).hasOlderFormat();
     }
@@ -196,17 +199,17 @@ final class VoteFile implements RaftStorageMetadataFile {
         return new RedundantFile(current.resolve(NAME), "The node's Raft term and vote. Do not edit.");
     }
 
-    /** The term in which this node voted for itself last, as a candidate, since the start; -1 when it did not. */
+    /** Returns the last term since startup in which this node voted for itself as a candidate, or -1 if there is none. */
     long stoodFor() {
         return stoodFor;
     }
 
-    /** How often term and vote were to be written since the start. */
+    /** Returns the number of writes of term and vote that have started since startup. */
     long begun() {
         return begun.get();
     }
 
-    /** How often they have been, durably. */
+    /** Returns the number of writes of term and vote that have been fsynced since startup. */
     long written() {
         return written.get();
     }

@@ -22,10 +22,10 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a node that has lost log entries from helping to elect a leader without them (ADR 0026).
+ * Prevents a node that has lost log entries from helping to elect a leader without them (ADR 0026).
  *
  * <p>While the fence is active, the node votes as if it still had its former log: only for a candidate whose last entry is at least the
- * former last entry. It does not become a candidate; {@link NamedMembers}, {@link PromptElection} and {@link RatisStateMachine} enforce
+ * former last entry. It does not become a candidate; {@code NamedMembers}, {@code PromptElection} and {@code RatisStateMachine} enforce
  * that too. It follows and acknowledges as usual. The fence survives restarts until it is lifted. Thread-safe.
  */
 final class VotingFence implements ServerInterceptor {
@@ -52,7 +52,10 @@ final class VotingFence implements ServerInterceptor {
         return fence;
     }
 
-    /** Returns the position to assume if the former end is unknown. A log with a later term has all that was committed up to this one. */
+    /**
+     * Returns the fence position to use if the former end of the log is unknown. A log with a later term contains all entries committed up
+     * to {@code term}.
+     */
     static TermIndex afterTerm(long term) {
         return TermIndex.valueOf(term + 1, 0);
     }
@@ -67,7 +70,7 @@ final class VotingFence implements ServerInterceptor {
         return end != null && TermIndex.valueOf(mark.term(), mark.index()).compareTo(end) <= 0;
     }
 
-    /** On return the fence survives a power cut. An active fence is never lowered. */
+    /** Activates the fence and fsyncs it. An active fence is never lowered. */
     synchronized void activate(TermIndex end) throws IOException {
         TermIndex earlier = formerEnd;
         TermIndex highest = earlier != null && earlier.compareTo(end) > 0 ? earlier : end;
@@ -91,7 +94,10 @@ final class VotingFence implements ServerInterceptor {
         return end == null ? next.startCall(call, headers) : new FencedCall<>(call, end).start(headers, next);
     }
 
-    /** Ratis may store a vote that this call then denies. The vote is wasted, which is safe, and pre-votes make it rare. */
+    /**
+     * A call that denies votes to candidates behind the fence. Ratis may already have stored such a vote. It is then wasted, which is safe,
+     * and pre-votes make it rare.
+     */
     private static final class FencedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final TermIndex formerEnd;
         private volatile boolean isCandidateComplete;
@@ -133,7 +139,10 @@ final class VotingFence implements ServerInterceptor {
             super.sendMessage(message instanceof RequestVoteReplyProto reply ? (A) fenced(reply) : message);
         }
 
-        /** The reply names the former end, because Ratis does not count the vote of a member with an empty log. */
+        /**
+         * Applies the fence to a vote reply. Reports the former end of the log, because Ratis ignores the vote of a member with an empty
+         * log.
+         */
         private RequestVoteReplyProto fenced(RequestVoteReplyProto reply) {
             return reply.toBuilder()
                     .setServerReply(reply.getServerReply().toBuilder()

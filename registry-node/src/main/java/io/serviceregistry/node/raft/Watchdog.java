@@ -1,31 +1,32 @@
 package io.serviceregistry.node.raft;
 
 /**
- * Judges from one look a second whether this node's Raft member has got stuck in a way that only a new start mends.
+ * Detects, from one check per second, whether this node's Raft member is stuck in a way that only a restart fixes.
  *
- * <p>It counts looks, not time: a process that was stopped for minutes looks no more often for it, so a pause alone never
- * adds up to a fault. And it never blames a node for the others: without a majority a node waits for ever, as a follower,
- * a candidate, or a member that nobody has taken in.
+ * <p>Counts checks instead of elapsed time, so that a long process pause alone never causes a fatal error. The failure of other nodes never
+ * causes one either: without a majority, a node waits indefinitely as a follower, a candidate or a joining member.
  *
  * <ul>
- *   <li><b>Closed</b>: Ratis closes a member by itself after an error in its own threads, and leaves the process running.
- *   <li><b>Leads and is not ready</b>: Ratis can roll a follower's position back and forth for minutes, so that the leader's
- *       first entry never commits. Ratis itself deposes a leader that no majority answers, so whoever still leads is
- *       heard. It is asked to step down once; what it does not mend, a new start does. A leader that makes any progress,
- *       such as applying a long log after a restart or sending a snapshot to a follower, is not stuck.
- *   <li><b>Left out</b>: the member waits to be taken in, or no election has ever reached it, although so many others answer
- *       that one could be held.
+ *   <li><b>Closed</b>: Ratis closes a member after an error in its own threads, and leaves the process running.
+ *   <li><b>Leader not ready</b>: Ratis can move a follower's position back and forth for minutes, so that the leader's first entry never
+ *       commits. Ratis deposes a leader that loses its majority, so this is not a network problem. The leader steps down once, and the node
+ *       exits if that does not help. A leader that makes any progress, such as applying a long log after a restart or sending a snapshot to
+ *       a follower, is not stuck.
+ *   <li><b>Left out</b>: the member is waiting to be added, or has never seen an election, although a majority is reachable.
  * </ul>
  *
- * <p>Pure but for its counters; confined to one thread.
+ * <p>Has no side effects beyond its counters. Confined to one thread.
  */
 public final class Watchdog {
-    /** Twice in a row: whoever makes Ratis close the member reports a better reason at the same moment. */
+    /**
+     * Consecutive checks before a closed member is reported. The first leaves time for the component that failed to report a more specific
+     * error.
+     */
     static final int CLOSED_LOOKS = 2;
 
     static final int STEP_DOWN_AFTER_LOOKS = 5;
     static final int NOT_READY_LOOKS = 10;
-    /** A first election takes seconds, also where machines start one after the other. */
+    /** Consecutive checks before a member counts as left out. A first election takes seconds, even if machines start one after another. */
     static final int LEFT_OUT_LOOKS = 30;
 
     private long progress = -1;
@@ -35,21 +36,21 @@ public final class Watchdog {
     private int leftOutLooks;
     private boolean steppedDown;
 
-    /** What to do. */
+    /** The action to take after a watchdog check. */
     public enum Verdict {
-        /** Nothing. */
+        /** No action is needed. */
         FINE,
-        /** Give up leadership: another node may do better. Said once until there is progress. */
+        /** Step down, so that another node can become the leader. Returned only once until there is progress. */
         STEP_DOWN,
-        /** End the node: Ratis has closed the member. */
+        /** Stop the node, because Ratis has closed the member. */
         CLOSED,
-        /** End the node: it leads and does not become ready. */
+        /** Stop the node, because it is the leader but does not become ready. */
         NOT_READY,
-        /** End the node: it takes no part although it could. */
+        /** Stop the node, because it has not joined the Raft group although a majority is reachable. */
         LEFT_OUT
     }
 
-    /** Whether it matters if the others answer: they are not to be asked without need. */
+    /** Returns whether the verdict depends on the reachability of the other nodes, which should not be queried otherwise. */
     public static boolean asksForOthers(MemberCondition member) {
         return member.phase() != MemberCondition.Phase.CLOSED
                 && !member.knowsLeader()
@@ -57,9 +58,9 @@ public final class Watchdog {
     }
 
     /**
-     * One look.
+     * Performs one check, and returns the action to take.
      *
-     * @param electable so many others answer that they and this node are a majority
+     * @param electable whether this node and the reachable nodes form a majority
      */
     public Verdict look(MemberCondition member, boolean electable) {
         closedLooks = member.phase() == MemberCondition.Phase.CLOSED ? closedLooks + 1 : 0;
@@ -82,8 +83,8 @@ public final class Watchdog {
     }
 
     /**
-     * Before the attempt to step down the looks must be of one term, in which Ratis had the time to depose a leader that
-     * nobody answers. After it a leader that comes back and is no better goes on counting.
+     * Counts the checks in which the leader was not ready. Before the step-down they must fall in one term, which gives Ratis time to
+     * depose a leader without a majority. After it, the count continues if the node is re-elected and is still stuck.
      */
     private void countNotReady(MemberCondition member) {
         boolean stuck = member.leads() && !member.ready();

@@ -1,121 +1,125 @@
 /**
- * The adapter to Apache Ratis, and the only place that knows it: entries in and out of its log, its view of the cluster,
- * its settings, and snapshots kept durable beside it. Translates; decides nothing about leases or instances.
+ * The adapter to Apache Ratis: proposes and applies log entries, exposes the Raft state, configures Ratis, and takes snapshots. Only this
+ * package and its subpackages depend on Ratis. They contain no logic about leases or instances.
  *
- * <h2>What Ratis 3.3.0 does, and what stands against it</h2>
+ * <h2>Defects of Ratis 3.3.0 and their workarounds</h2>
  *
- * Each line is to be looked at again with a new version of Ratis: its test fails without the class, so a version that needs it no more
- * is known by that. The last column has what is known upstream; a dash says that nothing was found.
+ * <p>Most workarounds are in {@code workaround} and {@code workaround.election}. Those for files are in {@code storage}, and those for the
+ * port and for addresses in {@code transport}. {@link NodeRpc} installs the ones that wrap Ratis' transport.
+ *
+ * <p>Review each row when upgrading Ratis. Its tests fail without the workaround, so they show whether it is still needed. A dash in the
+ * last column means that no upstream report was found.
  *
  * <table>
- *   <caption>Defects and limits</caption>
- *   <tr><th>Ratis</th><th>against it</th><th>shown by</th><th>upstream</th></tr>
- *   <tr><td>A vote, or a candidacy, comes between the check of an entry's term and its place in the log: acknowledged writes are lost</td>
- *       <td>{@link TermOrderGuard}, with {@link VoteFile} and {@link Campaign}</td>
- *       <td>AppendWhileVotingClusterTest, CandidateClusterTest, TermOrderGuardSoakClusterTest</td><td>-</td></tr>
- *   <tr><td>After a snapshot a follower can be elected by members that it has replaced: its configuration follows later, without the
- *       lock</td><td>the same</td><td>ElectionAfterSnapshotClusterTest</td><td>-</td></tr>
- *   <tr><td>Entries that come a second time, or replace others, are acknowledged before they are on the disk</td><td>{@link UnforcedEntries}</td>
- *       <td>UnforcedEntriesClusterTest</td><td>-</td></tr>
- *   <tr><td>An entry whose acknowledgement was lost is committed only with a later entry</td><td>{@code replication.Proposer}</td>
- *       <td>LostAnswersClusterTest</td><td>-</td></tr>
- *   <tr><td>A retransmitted append reverts a later membership change</td><td>{@link DuplicateAppendGuard}</td>
- *       <td>DuplicateAppendClusterTest</td><td>-</td></tr>
- *   <tr><td>A request without a previous entry commits an entry that it has not matched, such as entry 0 of a former leader</td>
- *       <td>{@link CommitIndexGuard}</td><td>CommitIndexClusterTest</td><td>-</td></tr>
- *   <tr><td>The first append after a snapshot restores the members from before the snapshot</td>
- *       <td>{@link SnapshotConfigurationGuard}</td><td>MembersAfterSnapshotClusterTest</td><td>-</td></tr>
- *   <tr><td>Two threads write {@code raft-meta.conf} without a lock, and after a snapshot it is written too late</td>
- *       <td>{@link ConfigurationFile}</td><td>ConfigurationFileTest, MembersAfterSnapshotClusterTest</td><td>-</td></tr>
- *   <tr><td>A late chunk of a snapshot brings former members back</td><td>{@link LateChunks}</td>
- *       <td>LateChunksClusterTest</td><td>-</td></tr>
- *   <tr><td>A follower that got a chunk of a snapshot out of its place never stands again</td><td>{@link ChunkOrder}</td>
- *       <td>ElectionAfterSnapshotClusterTest</td><td>since RATIS-2148 and RATIS-2183</td></tr>
- *   <tr><td>A snapshot times out on a slow link, and starts from the beginning after every failure</td>
- *       <td>{@link SnapshotTransfer}, {@link SnapshotSender}</td><td>SlowLinkClusterTest, SnapshotTransferTest</td><td>-</td></tr>
- *   <tr><td>Entries on a slow link hold up heartbeats, and are sent again while they are in flight</td>
- *       <td>{@link CatchUpAppender}, {@link AppendStream}</td><td>SlowLinkClusterTest</td><td>-</td></tr>
- *   <tr><td>After an appender fails, a voter counts as a joining node, and a joining node becomes a voter without an appender</td>
- *       <td>{@link AppenderRestart}</td><td>FailedReplicationClusterTest</td><td>-</td></tr>
- *   <tr><td>On a busy leader, the join of a node that has died never times out</td>
- *       <td>{@link JoinTimeout}</td><td>FailedReplicationClusterTest</td><td>-</td></tr>
- *   <tr><td>A candidate that was ordered to stand asks for votes again and again without a pre-vote</td><td>{@link ElectionRounds}</td>
- *       <td>CandidateClusterTest</td><td>-</td></tr>
- *   <tr><td>A thread that was held up after it had counted votes makes the node the leader of a later term</td>
- *       <td>{@link RatisStateMachine}: the node ends</td><td>CandidateClusterTest</td><td>-</td></tr>
- *   <tr><td>A dead leader is noticed after up to two election timeouts</td><td>{@link PromptElection}, {@link LeaderSilence}</td>
- *       <td>PromptElectionClusterTest, LeaderSilenceTest</td><td>-</td></tr>
- *   <tr><td>Elections cannot be paused while the member starts</td><td>{@link Candidacy}</td><td>CandidacyTest</td><td>-</td></tr>
- *   <tr><td>A message for another member is taken</td><td>{@link RecipientGuard}</td><td>MovedMembersClusterTest</td><td>-</td></tr>
- *   <tr><td>The port for nodes takes writes and orders from everybody</td><td>{@link NodePortGuard}</td>
- *       <td>NodePortGuardClusterTest</td><td>by design</td></tr>
- *   <tr><td>Term and vote may not survive a loss of power, and a failure to write them is passed over</td><td>{@link VoteFile}</td>
- *       <td>VoteFileTest, DiskFaultClusterTest</td><td>-</td></tr>
- *   <tr><td>What can be read at the start counts as being on the disk</td><td>{@link StoredFiles}</td><td>StoredFilesTest</td><td>-</td></tr>
- *   <tr><td>A log that was cut short or has a gap is taken, or refused, without a reason</td>
- *       <td>{@link StorageRecovery}, {@link LowWaterMark}, {@link AcknowledgedMark}, {@link VotingFence}</td><td>StorageRecoveryTest, LowWaterMarkTest</td>
- *       <td>-</td></tr>
- *   <tr><td>A file beside a snapshot decides whether there is one</td><td>{@link SnapshotDirectory}</td><td>SnapshotDirectoryTest</td>
- *       <td>-</td></tr>
- *   <tr><td>An install that is cut off leaves no snapshot, and a damaged one takes the place of a good one</td>
- *       <td>{@link SnapshotInstall}</td><td>SnapshotInstallTest, SnapshotsUnderFireClusterTest</td><td>-</td></tr>
- *   <tr><td>Snapshots are written by the thread of apply</td><td>{@link BackgroundSnapshots}</td><td>BackgroundSnapshotsTest</td>
- *       <td>by design</td></tr>
- *   <tr><td>A log that closes can wait for a thread that waits for it</td><td>{@link CacheEviction}</td><td>CacheEvictionTest</td>
- *       <td>RATIS-2719</td></tr>
- *   <tr><td>Followers hear with the next heartbeat that an entry is committed</td><td>{@link PromptCommitAppender}</td>
- *       <td>PromptCommitClusterTest</td><td>-</td></tr>
- *   <tr><td>Requests that are called asynchronous come back when the member's lock was free, which a stuck disk holds</td>
- *       <td>{@link RatisRequests}</td><td>RatisRequestsClusterTest</td><td>-</td></tr>
- *   <tr><td>A connection that has gone mute is kept for as long as the kernel keeps it</td><td>{@link SilentMembers}</td>
- *       <td>SilentMembersTest, MuteConnectionsClusterTest</td><td>-</td></tr>
- *   <tr><td>A connection that leads to another member is kept, and the name is never looked up again</td><td>{@link SilentMembers}</td>
- *       <td>SilentMembersTest, MovedMembersClusterTest</td><td>-</td></tr>
- *   <tr><td>A member is dialled for ever where it was first</td>
- *       <td>{@link NamedMembers}, {@link MemberNames}, {@link MemberResolver}</td><td>MovedMembersClusterTest</td><td>-</td></tr>
- *   <tr><td>A leader that was to hand over to a member that has just died leads on and refuses every write</td>
- *       <td>{@link NamedMembers#startLeaderElection}</td><td>HandOverToTheDeadClusterTest</td><td>-</td></tr>
- *   <tr><td>A member that has closed itself, or leads and never becomes ready, leaves the process running</td><td>{@link Watchdog}</td>
- *       <td>WatchdogTest, FailStopClusterTest</td><td>-</td></tr>
- *   <tr><td>Several defaults lose writes or serve stale reads</td><td>{@link RatisProperties}, {@link RatisSafety}</td>
- *       <td>RatisSafetyTest</td><td>by design</td></tr>
+ * <caption>Defects and limitations</caption>
+ * <tr><th>Ratis behaviour</th><th>Workaround</th><th>Tests</th><th>Upstream</th></tr>
+ * <tr><td>A vote or a candidacy can occur between an entry's term check and its append, which loses acknowledged writes</td>
+ * <td>{@link TermOrderGuard}, with {@link VoteFile} and {@link Campaign}</td> <td>{@code AppendWhileVotingClusterTest},
+ * {@code CandidateClusterTest}, {@code TermOrderGuardSoakClusterTest}</td><td>-</td></tr>
+ * <tr><td>After installing a snapshot, a follower can be elected by former members, because its configuration is updated later and without
+ * the lock</td> <td>{@link TermOrderGuard}, with {@link VoteFile} and {@link Campaign}</td>
+ * <td>{@code ElectionAfterSnapshotClusterTest}</td><td>-</td></tr>
+ * <tr><td>Entries that are retransmitted, or that replace others, are acknowledged before their fsync</td> <td>{@link UnforcedEntries}</td>
+ * <td>{@code UnforcedEntriesClusterTest}</td><td>-</td></tr>
+ * <tr><td>An entry whose acknowledgement was lost is committed only with a later entry</td> <td>{@code replication.Proposer}</td>
+ * <td>{@code LostAnswersClusterTest}</td><td>-</td></tr>
+ * <tr><td>A retransmitted append reverts a later membership change</td> <td>{@link DuplicateAppendGuard}</td>
+ * <td>{@code DuplicateAppendClusterTest}</td><td>-</td></tr>
+ * <tr><td>A request without a previous entry commits an entry that it has not matched, such as entry 0 of a former leader</td>
+ * <td>{@link CommitIndexGuard}</td> <td>{@code CommitIndexClusterTest}</td><td>-</td></tr>
+ * <tr><td>The first append after a snapshot restores the membership from before the snapshot</td>
+ * <td>{@link SnapshotConfigurationGuard}</td> <td>{@code MembersAfterSnapshotClusterTest}</td><td>-</td></tr>
+ * <tr><td>Two threads write {@code raft-meta.conf} without a lock, and after a snapshot it is written too late</td>
+ * <td>{@link ConfigurationFile}</td> <td>{@code ConfigurationFileTest}, {@code MembersAfterSnapshotClusterTest}</td><td>-</td></tr>
+ * <tr><td>A delayed snapshot chunk restores a former membership</td> <td>{@link LateChunks}</td>
+ * <td>{@code LateChunksClusterTest}</td><td>-</td></tr>
+ * <tr><td>A follower that has received a snapshot chunk out of order never starts an election again</td> <td>{@link ChunkOrder}</td>
+ * <td>{@code ElectionAfterSnapshotClusterTest}</td><td>since RATIS-2148 and RATIS-2183</td></tr>
+ * <tr><td>A snapshot transfer times out on a slow link, and restarts from the first chunk after every failure</td>
+ * <td>{@link SnapshotTransfer}, {@link SnapshotSender}</td> <td>{@code SlowLinkClusterTest},
+ * {@code SnapshotTransferTest}</td><td>-</td></tr>
+ * <tr><td>Entries on a slow link delay heartbeats, and are retransmitted while still in flight</td> <td>{@link CatchUpAppender},
+ * {@link AppendStream}</td> <td>{@code SlowLinkClusterTest}</td><td>-</td></tr>
+ * <tr><td>After an appender fails, a voter counts as a joining node, and a joining node becomes a voter without an appender</td>
+ * <td>{@link AppenderRestart}</td> <td>{@code FailedReplicationClusterTest}</td><td>-</td></tr>
+ * <tr><td>On a busy leader, the join of a dead node never times out</td> <td>{@link JoinTimeout}</td>
+ * <td>{@code FailedReplicationClusterTest}</td><td>-</td></tr>
+ * <tr><td>In a forced election, the candidate requests votes repeatedly without a pre-vote</td> <td>{@link ElectionRounds}</td>
+ * <td>{@code CandidateClusterTest}</td><td>-</td></tr>
+ * <tr><td>A thread that is delayed after counting votes makes the node the leader of a later term</td> <td>{@link RatisStateMachine} stops
+ * the node</td> <td>{@code CandidateClusterTest}</td><td>-</td></tr>
+ * <tr><td>Detecting a dead leader takes up to two election timeouts</td> <td>{@link PromptElection}, {@link LeaderSilence}</td>
+ * <td>{@code PromptElectionClusterTest}, {@code LeaderSilenceTest}</td><td>-</td></tr>
+ * <tr><td>Elections cannot be paused while the member starts</td> <td>{@link Candidacy}</td> <td>{@code CandidacyTest}</td><td>-</td></tr>
+ * <tr><td>Messages addressed to another member are accepted</td> <td>{@link RecipientGuard}</td>
+ * <td>{@code MovedMembersClusterTest}</td><td>-</td></tr>
+ * <tr><td>The Raft port accepts writes and admin requests from any client</td> <td>{@link NodePortGuard}</td>
+ * <td>{@code NodePortGuardClusterTest}</td><td>by design</td></tr>
+ * <tr><td>Term and vote may not survive a power loss, and a failure to write them is ignored</td> <td>{@link VoteFile}</td>
+ * <td>{@code VoteFileTest}, {@code DiskFaultClusterTest}</td><td>-</td></tr>
+ * <tr><td>All data that is readable at startup is assumed to be durable</td> <td>{@link StoredFiles}</td>
+ * <td>{@code StoredFilesTest}</td><td>-</td></tr>
+ * <tr><td>A log that is truncated or has a gap is either accepted, or rejected without a reason</td> <td>{@link StorageRecovery},
+ * {@link LowWaterMark}, {@link AcknowledgedMark}, {@link VotingFence}</td> <td>{@code StorageRecoveryTest},
+ * {@code LowWaterMarkTest}</td><td>-</td></tr>
+ * <tr><td>A missing or damaged MD5 file hides a snapshot</td> <td>{@link SnapshotDirectory}</td>
+ * <td>{@code SnapshotDirectoryTest}</td><td>-</td></tr>
+ * <tr><td>An interrupted installation leaves no snapshot, and a damaged snapshot replaces an intact one</td>
+ * <td>{@link SnapshotInstall}</td> <td>{@code SnapshotInstallTest}, {@code SnapshotsUnderFireClusterTest}</td><td>-</td></tr>
+ * <tr><td>Snapshots are written on the apply thread</td> <td>{@link BackgroundSnapshots}</td>
+ * <td>{@code BackgroundSnapshotsTest}</td><td>by design</td></tr>
+ * <tr><td>Closing the log can deadlock with the cache eviction thread</td> <td>{@link CacheEviction}</td>
+ * <td>{@code CacheEvictionTest}</td><td>RATIS-2719</td></tr>
+ * <tr><td>Followers learn of a commit only with the next heartbeat</td> <td>{@link PromptCommitAppender}</td>
+ * <td>{@code PromptCommitClusterTest}</td><td>-</td></tr>
+ * <tr><td>"Async" requests block on the member's lock, which is never released if the disk is stuck</td> <td>{@link RatisRequests}</td>
+ * <td>{@code RatisRequestsClusterTest}</td><td>-</td></tr>
+ * <tr><td>An unresponsive connection is used for as long as the kernel keeps it open</td> <td>{@link SilentMembers}</td>
+ * <td>{@code SilentMembersTest}, {@code MuteConnectionsClusterTest}</td><td>-</td></tr>
+ * <tr><td>A connection to the wrong member stays open, and the host name is never resolved again</td> <td>{@link SilentMembers}</td>
+ * <td>{@code SilentMembersTest}, {@code MovedMembersClusterTest}</td><td>-</td></tr>
+ * <tr><td>A member's first address is used forever</td> <td>{@link NamedMembers}, {@link MemberNames}, {@link MemberResolver}</td>
+ * <td>{@code MovedMembersClusterTest}</td><td>-</td></tr>
+ * <tr><td>After a leadership transfer to a member that has just died, the leader stays the leader but rejects every write</td>
+ * <td>{@link NamedMembers#startLeaderElection}</td> <td>{@code HandOverToTheDeadClusterTest}</td><td>-</td></tr>
+ * <tr><td>The process keeps running if the member has closed itself, or is a leader that never becomes ready</td> <td>{@link Watchdog}</td>
+ * <td>{@code WatchdogTest}, {@code FailStopClusterTest}</td><td>-</td></tr>
+ * <tr><td>Several defaults lose writes or serve stale reads</td> <td>{@link RatisProperties}, {@link RatisSafety}</td>
+ * <td>{@code RatisSafetyTest}</td><td>by design</td></tr>
  * </table>
  *
- * {@link NodeRpc} is how the transport gets its parts.
+ * <h2>In-process calls into Ratis</h2>
  *
- * <h2>Calls into Ratis within the process</h2>
- *
- * They pass none of the guards that stand before the port. A new one belongs here, with its reason.
+ * <p>These calls bypass the interceptors of the Raft port. Add every new one here, with the reason why it is safe.
  *
  * <table>
- *   <caption>Calls past the guards</caption>
- *   <tr><th>call</th><th>made by</th><th>why it is safe</th></tr>
- *   <tr><td>{@code startLeaderElection}</td><td>{@link PromptElection}</td>
- *       <td>It makes a candidate, so it is made within {@link TermOrderGuard#inOrder}.</td></tr>
- *   <tr><td>{@code submitClientRequestAsync}</td><td>{@link RatisReplicator}</td>
- *       <td>Only a leader appends; its role is checked and its entry is in the log in memory under one hold of the division's lock, which
- *       votes need.</td></tr>
- *   <tr><td>{@code setConfigurationAsync}</td><td>{@link RatisRequests#changeVoters}</td>
- *       <td>The same. It compares with the members that the asker knew, and Ratis takes one change at a time.</td></tr>
- *   <tr><td>{@code transferLeadershipAsync}</td><td>{@link RatisRequests#transferLeadership}</td>
- *       <td>It ends a role and begins none: the successor is told through its port. Who steps down has no entries of others on their way
- *       into its log.</td></tr>
- *   <tr><td>{@code leaderElectionManagementAsync}</td><td>{@link RatisRequests#pauseElections}</td>
- *       <td>It sets a mark for which a candidate asks for no votes.</td></tr>
- *   <tr><td>{@code snapshotManagementAsync}</td><td>{@link RatisRequests#purge}, after a snapshot of ours</td>
- *       <td>Ratis is told of a snapshot that is durable, and purges what it covers, which is applied. The last entries stay ({@link
- *       RatisSafety}), so one that is on its way finds the one before it.</td></tr>
- *   <tr><td>{@code getServerRpc().requestVote}</td><td>{@link PromptElection}</td>
- *       <td>A pre-vote, sent to others: it promises nothing and changes nothing here.</td></tr>
- *   <tr><td>{@code handleException} of the transport</td><td>{@link SilentMembers}</td>
- *       <td>It loses messages, which Raft allows.</td></tr>
- *   <tr><td>{@code FollowerInfo.setSnapshotIndex}</td><td>{@link SnapshotSender}</td>
- *       <td>As in Ratis' own transfer: the follower has installed the snapshot, or has committed its last entry.</td></tr>
- *   <tr><td>{@code FollowerInfoImpl.catchUp}, {@code onFollowerSuccessAppendEntries}</td><td>{@link AppenderRestart}, {@link JoinTimeout}</td>
- *       <td>Neither changes a match index, so neither commits an entry.</td></tr>
- *   <tr><td>{@code RaftLog.updateCommitIndex}</td><td>{@link RetainedLog}, at the start</td>
- *       <td>It restores a commit index that this node had before, and only if the log still reaches it.</td></tr>
- *   <tr><td>{@code getInfo}, {@code getRaftConf}, {@code getRaftLog}, {@code getRaftStorage}</td><td>many</td><td>They read.</td></tr>
+ * <caption>Calls that bypass the interceptors</caption>
+ * <tr><th>Call</th><th>Caller</th><th>Why it is safe</th></tr>
+ * <tr><td>{@code startLeaderElection}</td><td>{@link PromptElection}</td> <td>It makes the node a candidate, so it is called inside
+ * {@link TermOrderGuard#inOrder}.</td></tr>
+ * <tr><td>{@code submitClientRequestAsync}</td><td>{@link RatisReplicator}</td> <td>Only a leader appends. The role check and the in-memory
+ * append are atomic under the division lock, which votes also require.</td></tr>
+ * <tr><td>{@code setConfigurationAsync}</td><td>{@link RatisRequests#changeVoters}</td> <td>As for the previous row. The change is a
+ * compare-and-set on the membership that the caller read, and Ratis allows one change at a time.</td></tr>
+ * <tr><td>{@code transferLeadershipAsync}</td><td>{@link RatisRequests#transferLeadership}</td> <td>It only gives up a role; the successor
+ * is notified through its Raft port. A leader that steps down has no append of another leader in progress.</td></tr>
+ * <tr><td>{@code leaderElectionManagementAsync}</td><td>{@link RatisRequests#pauseElections}</td> <td>It only sets a flag that stops a
+ * candidate from requesting votes.</td></tr>
+ * <tr><td>{@code snapshotManagementAsync}</td><td>{@link RatisRequests#purge}, after a local snapshot</td> <td>Ratis purges only applied
+ * entries that a durable snapshot covers. The last entries are retained ({@link RatisSafety}), so an append in progress still finds its
+ * previous entry.</td></tr>
+ * <tr><td>{@code getServerRpc().requestVote}</td><td>{@link PromptElection}</td> <td>It sends a pre-vote, which is not binding and changes
+ * no local state.</td></tr>
+ * <tr><td>{@code handleException} of the transport</td><td>{@link SilentMembers}</td> <td>It drops messages, which Raft
+ * tolerates.</td></tr>
+ * <tr><td>{@code FollowerInfo.setSnapshotIndex}</td><td>{@link SnapshotSender}</td> <td>As in Ratis' own transfer: the follower has
+ * installed the snapshot, or has committed its last entry.</td></tr>
+ * <tr><td>{@code FollowerInfoImpl.catchUp}, {@code onFollowerSuccessAppendEntries}</td> <td>{@link AppenderRestart},
+ * {@link JoinTimeout}</td> <td>Neither changes a match index, so neither commits an entry.</td></tr>
+ * <tr><td>{@code RaftLog.updateCommitIndex}</td><td>{@link RetainedLog}, at startup</td> <td>It restores a commit index that this node had
+ * before, and only if the log still reaches it.</td></tr>
+ * <tr><td>{@code getInfo}, {@code getRaftConf}, {@code getRaftLog}, {@code getRaftStorage}</td><td>many</td> <td>They are
+ * read-only.</td></tr>
  * </table>
  */
 @NullMarked

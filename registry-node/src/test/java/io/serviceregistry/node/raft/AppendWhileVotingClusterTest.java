@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * AckedMeansDurable, where Ratis breaks it by itself: a follower checks the term of an entry, is paused before the entry is in
- * its log, votes for a candidate without the entry, and then acknowledges the entry to the former leader.
+ * Reproduces a Ratis defect that violates AckedMeansDurable: a follower checks the term of an entry, is paused before appending it, votes
+ * for a candidate that lacks the entry, and then acknowledges the entry to the former leader.
  *
- * <p>n1 leads and is slow to notice anything, n2 is the follower that is paused, n3 the candidate. What is between n1 and n3
- * is held up, and so are n1's heartbeats to n2: messages are late, and none is lost.
+ * <p>n1 is the leader and has a long timeout, n2 is the paused follower, and n3 is the candidate. Messages between n1 and n3, and n1's
+ * heartbeats to n2, are delayed but never lost.
  */
 class AppendWhileVotingClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -79,7 +79,7 @@ class AppendWhileVotingClusterTest {
 
     private void start(List<ServerInterceptor> guardOfFollower) {
         RaftMembers group = new RaftMembers(directory, 3);
-        Duration min = Duration.ofMillis(1_000); // the leader sends a heartbeat in half of it
+        Duration min = Duration.ofMillis(1_000); // heartbeats are sent at half this interval
         Duration max = Duration.ofMillis(1_300);
         List<ServerInterceptor> follower = Stream.concat(
                         Stream.of(pause), Stream.concat(guardOfFollower.stream(), Stream.of(toFollower)))
@@ -97,7 +97,7 @@ class AppendWhileVotingClusterTest {
         eventually(() -> assertThat(members).allMatch(member -> member.knows("payments/before")));
     }
 
-    /** Runs the schedule up to the moment at which the paused append has gone on. */
+    /** Runs the scenario until the paused append has resumed, and returns the result of the write. */
     private CompletableFuture<Result> voteWhileAppending() {
         RaftMember leader = members.get(0);
         RaftMember candidate = members.get(2);
@@ -115,7 +115,7 @@ class AppendWhileVotingClusterTest {
         assertThat(write).isNotDone();
 
         toFollower.release(votes);
-        // Elected, or it has asked for a vote in vain and now asks again in the term after.
+        // The candidate has either won, or timed out and started another election in the next term.
         eventually(() -> assertThat(candidate.consensus().role() == Role.LEADER
                         || candidate.consensus().term() > term + 1)
                 .isTrue());

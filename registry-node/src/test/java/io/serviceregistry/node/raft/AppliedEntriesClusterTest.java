@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the log of a real member brings about, in which order. */
+/** Tests when a real Raft member applies its log entries, and in which order their effects become visible. */
 class AppliedEntriesClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

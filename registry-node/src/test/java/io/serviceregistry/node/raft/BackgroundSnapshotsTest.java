@@ -61,7 +61,7 @@ class BackgroundSnapshotsTest {
         return made;
     }
 
-    /** Lets time pass within a write. */
+    /** A clock that advances on every reading, to simulate a slow snapshot write. */
     private final class SlowClock implements Clock {
         @Override
         public long monotonicNanos() {
@@ -161,7 +161,7 @@ class BackgroundSnapshotsTest {
         assertThat(broken).doesNotExist();
     }
 
-    /** Ratis closes a member whose snapshot index goes back. */
+    /** The snapshot index must never decrease, or Ratis closes the member. */
     @Test
     void anInstallWhileOneWaitsToBeWrittenMakesItVoid() throws IOException {
         apply(THRESHOLD);

@@ -24,7 +24,7 @@ class CacheEvictionTest {
     private final ReentrantLock signals = new ReentrantLock();
     private final Condition signalled = signals.newCondition();
 
-    /** As Ratis' own: it takes the log's lock, and then waits for a signal. */
+    /** Imitates Ratis' cache eviction thread: acquires the log's lock, and then waits for a signal. */
     private final Thread eviction = new Thread(
             () -> {
                 log.writeLock().lock();

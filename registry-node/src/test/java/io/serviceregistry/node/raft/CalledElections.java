@@ -11,16 +11,16 @@ import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Members that stand for election only when they are told to, and lead however late their followers answer. On a busy machine an election
- * timer takes a thread that waits for a processor for a dead node. Heartbeats and hand-overs are as ever.
+ * Creates Raft members that start elections only on request, and stay the leader however late their followers respond. On a busy machine,
+ * election timers mistake a starved thread for a dead node. Heartbeats and leadership transfers work as usual.
  */
 public final class CalledElections {
-    /** Ratis draws a follower's timeout from up to this, and counts it in an int of milliseconds. */
+    /** An election timeout that never expires in a test. Ratis stores it as an int of milliseconds. */
     private static final Duration NEVER = Duration.ofDays(10);
 
     private CalledElections() {}
 
-    /** Such a member, for a whole node. */
+    /** Creates a member without election timers for a complete node. */
     public static RatisNode member(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         return new RatisNode(
                 withoutPromptElection(settings),
@@ -31,7 +31,10 @@ public final class CalledElections {
                 EntryReading.AS_LOGGED);
     }
 
-    /** The shortest timeout stays: it paces heartbeats, and for so long a follower refuses pre-votes after it has heard its leader. */
+    /**
+     * Disables Ratis' election timer. Keeps the minimum timeout, which sets the heartbeat interval and how long a follower denies pre-votes
+     * after contact with its leader.
+     */
     static RaftProperties withoutRatisTimer(RaftSettings settings) {
         RaftProperties properties = RatisProperties.of(settings);
         Rpc.setTimeoutMax(properties, millis(NEVER));
@@ -59,7 +62,9 @@ public final class CalledElections {
                 settings.segmentBytes());
     }
 
-    /** Does what Ratis' timer does when it is due: a follower stands, and asks for pre-votes first. Any other stays what it is. */
+    /**
+     * Simulates the expiry of Ratis' election timer: a follower becomes a candidate and starts a pre-vote. Has no effect in other roles.
+     */
     public static void stand(RatisNode member) {
         RaftServer.Division division = member.division();
         synchronized (division) {
@@ -77,7 +82,7 @@ public final class CalledElections {
         }
     }
 
-    /** Ready or not; may be asked before the member has started. */
+    /** Returns whether the member is the leader, ready or not. May be called before the member has started. */
     public static boolean isLeader(RatisNode member) {
         return member.division().getInfo().isLeader();
     }

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * AckedMeansDurable, where a node becomes a candidate while an entry is between the check of its term and its place in the log.
+ * Tests AckedMeansDurable for a node that becomes a candidate between the term check of an entry and its append.
  *
- * <p>n1 leads, n2 is the follower that stands, n3 votes. Each stands only when the test wants it to.
+ * <p>n1 is the leader, n2 the follower that becomes a candidate, and n3 a voter. The test controls when each starts an election.
  */
 class CandidateClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -59,7 +59,7 @@ class CandidateClusterTest {
         Concurrently.forEach(members, RaftMember::close);
     }
 
-    /** The leader is silent for a moment, and comes back while the follower asks whether it would be elected. */
+    /** The leader is briefly unresponsive, and sends an entry during the follower's pre-vote. */
     @Test
     void anElectionThatTheNodeCallsWaitsForTheAppendAndTheWriteSurvives() {
         PausedEntries paused = new PausedEntries(pause);
@@ -92,7 +92,7 @@ class CandidateClusterTest {
 
     @Test
     void whateverMadeItACandidateItVotesForItselfWhenNoEntryIsOnItsWay() {
-        order.lock(); // as an entry has it
+        order.lock(); // simulates an append in progress
         try {
             RaftMember alone =
                     member(new RaftMembers(directory, 1), "n1", SOON, NEVER, List.of(new TermOrderGuard(order)));
@@ -106,12 +106,12 @@ class CandidateClusterTest {
         eventually(() -> assertThat(members.get(0).leads()).isTrue());
     }
 
-    /** Else the node could vote for a third after a restart, in the same term. */
+    /** Without this, a restarted node could vote for a third candidate in the same term. */
     @Test
     void aCandidateThatVotesForAnotherWhileItWaitsKeepsThatVote() throws Exception {
         RaftMembers group = new RaftMembers(directory, 3);
         RaftStorageMetadata vote = RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("n2"));
-        order.lock(); // as the call has it that asks for the vote
+        order.lock(); // simulates the lock held by the vote request
         try (PlayedMembers others = new PlayedMembers(group, "n1")) {
             RaftServer.Division division = member(group, "n1", SOON, NEVER, List.of(new TermOrderGuard(order)))
                     .node()
@@ -119,7 +119,7 @@ class CandidateClusterTest {
             eventually(() -> assertThat(order.hasQueuedThreads()).isTrue());
 
             division.getRaftServer()
-                    .requestVote(others.standing(vote.getTerm())); // comes back when the candidacy is over
+                    .requestVote(others.standing(vote.getTerm())); // returns when the candidacy is over
 
             assertThat(division.getRaftStorage().getMetadataFile().getMetadata())
                     .isEqualTo(vote);
@@ -154,7 +154,8 @@ class CandidateClusterTest {
         RaftMembers group = new RaftMembers(directory, 3);
         RaftMember n2 = member(group, "n2", NEVER, followersTimeout, follower);
         RaftMember n3 = member(group, "n3", NEVER, NEVER, List.of(toVoter));
-        RaftMember n1 = member(group, "n1", SOON, NEVER, List.of(toLeader)); // stands once, and needs their votes then
+        // Started last: n1 runs only one election, and needs the votes of the others.
+        RaftMember n1 = member(group, "n1", SOON, NEVER, List.of(toLeader));
         members.sort((one, other) ->
                 one.consensus().nodeId().compareTo(other.consensus().nodeId()));
         eventually(() -> assertThat(n1.leads()).isTrue());
@@ -163,10 +164,10 @@ class CandidateClusterTest {
     }
 
     /**
-     * A member that bears a silence of its leader for one second, if it is n2.
+     * Starts a member. Only n2 starts a prompt election, after one second without leader contact.
      *
-     * @param first when Ratis lets it stand for the first time
-     * @param later the longest that Ratis waits later
+     * @param first Ratis' timeout for the first election
+     * @param later Ratis' maximum timeout for later elections
      */
     private RaftMember member(
             RaftMembers group, String id, Duration first, Duration later, List<ServerInterceptor> interceptors) {
@@ -175,7 +176,7 @@ class CandidateClusterTest {
         Rpc.setTimeoutMax(properties, millis(later));
         Rpc.setFirstElectionTimeoutMin(properties, millis(first));
         Rpc.setFirstElectionTimeoutMax(properties, millis(first.plus(SOON)));
-        Rpc.setRequestTimeout(properties, millis(LONG)); // an answer that is held up must not be given up
+        Rpc.setRequestTimeout(properties, millis(LONG)); // a delayed response must not time out
         RaftMember member = new RaftMember(settings, settings.members(), interceptors, properties);
         members.add(member);
         return member;

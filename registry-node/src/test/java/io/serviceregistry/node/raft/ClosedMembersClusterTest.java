@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a member leaves behind that is stopped, at whatever moment. */
+/** Tests that a Raft member shuts down cleanly, even after a failed start or during a write. */
 class ClosedMembersClusterTest {
     @TempDir
     private Path directory;

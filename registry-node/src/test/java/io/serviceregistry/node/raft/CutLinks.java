@@ -15,8 +15,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Which members cannot reach which, in Raft and in the nodes' own calls, each for itself and each way. A message over a cut
- * link breaks its call, as a reset connection does. Thread-safe.
+ * Simulates network partitions between members, separately for Raft and peer calls, and for each direction. A Raft message on a blocked
+ * link fails its call, like a connection reset. Thread-safe.
  */
 final class CutLinks {
     private record Link(String from, String to) {}
@@ -24,32 +24,32 @@ final class CutLinks {
     private final Set<Link> raft = ConcurrentHashMap.newKeySet();
     private final Set<Link> peers = ConcurrentHashMap.newKeySet();
 
-    /** Cuts Raft's messages between two members, both ways. */
+    /** Blocks Raft messages between two members in both directions. */
     void cutRaft(String one, String other) {
         raft.add(new Link(one, other));
         raft.add(new Link(other, one));
     }
 
-    /** Cuts everything between two members, both ways. */
+    /** Blocks all messages between two members in both directions. */
     void cut(String one, String other) {
         cutRaft(one, other);
         peers.add(new Link(one, other));
         peers.add(new Link(other, one));
     }
 
-    /** Cuts all that comes from one member, and nothing that goes to it. */
+    /** Blocks all messages from {@code one} to {@code other}, but not the reverse direction. */
     void silence(String one, String other) {
         raft.add(new Link(one, other));
         peers.add(new Link(one, other));
     }
 
-    /** Mends Raft's link between two members. */
+    /** Unblocks Raft messages between two members. */
     void mendRaft(String one, String other) {
         raft.remove(new Link(one, other));
         raft.remove(new Link(other, one));
     }
 
-    /** Mends everything. */
+    /** Heals all partitions. */
     void mend() {
         raft.clear();
         peers.clear();
@@ -59,7 +59,7 @@ final class CutLinks {
         return !peers.contains(new Link(from, to));
     }
 
-    /** Breaks Raft's calls to a member over cut links. */
+    /** Returns an interceptor that fails the Raft calls that reach a member over blocked links. */
     ServerInterceptor interceptor(String self) {
         return new ServerInterceptor() {
             @Override

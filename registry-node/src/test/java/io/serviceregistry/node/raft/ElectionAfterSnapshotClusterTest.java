@@ -26,10 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** How a follower stands for election when the leader that sends it a snapshot falls silent. It is n1, and the others are played. */
+/** Tests the election that follower n1 starts when its leader fails while sending a snapshot. The other members are fakes. */
 class ElectionAfterSnapshotClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
-    private static final long TERM = 1_000; // above all that the member gets to by itself
+    private static final long TERM = 1_000; // higher than any term that the member reaches by itself
     private static final long INDEX = 50;
 
     @TempDir
@@ -86,7 +86,7 @@ class ElectionAfterSnapshotClusterTest {
         assertThat(others.votes()).as("asked of those who are members no more").isEqualTo(votes);
     }
 
-    /** What is left of a leader's former try comes after the beginning of the next. */
+    /** A leftover chunk of an earlier transfer arrives after the next transfer has started. */
     @Test
     void itStandsAlthoughAChunkCameOutOfItsPlace() {
         RaftMember member = start(RatisNode.guards("n1"));
@@ -96,7 +96,7 @@ class ElectionAfterSnapshotClusterTest {
         eventually(() -> assertThat(member.consensus().term()).isGreaterThan(TERM));
     }
 
-    /** In one chunk, with a configuration of which the others are no part. */
+    /** Returns a single-chunk snapshot whose configuration contains only n1. */
     private InstallSnapshotRequestProto.Builder wholeSnapshot() throws IOException {
         return Snapshots.inOneChunk(directory, TERM, INDEX)
                 .setLastRaftConfigurationLogEntryProto(LogEntryProto.newBuilder()
@@ -120,7 +120,7 @@ class ElectionAfterSnapshotClusterTest {
         await().atMost(LONG).untilAsserted(assertion);
     }
 
-    /** Pauses the thread that has installed a snapshot, and says that it now replaces the configuration. */
+    /** Pauses the thread that installs a snapshot when it logs that it is about to replace the configuration. */
     private final class PausedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
         @Override
         protected void append(ILoggingEvent event) {

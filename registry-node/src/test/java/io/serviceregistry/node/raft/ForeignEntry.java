@@ -23,11 +23,11 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.awaitility.Awaitility;
 
-/** Puts an entry into the log of a cluster of one that no version of the node has written. */
+/** Writes an entry that no version of the node can decode into the log of a single-node cluster. */
 public final class ForeignEntry {
     private ForeignEntry() {}
 
-    /** Writes it; the log must not be in use, and is not afterwards. */
+    /** Appends the entry with a temporary Ratis server. The log must not be in use, and is closed afterwards. */
     public static void write(Path storage, String clusterId, String raftAddress, String content) throws Exception {
         RaftSettings settings = new RaftSettings(
                 clusterId,

@@ -13,12 +13,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that would hand over to a member that has just died goes on leading, and takes writes. */
+/** Tests that a leader still accepts writes after a leadership transfer to a member that has just died. */
 class HandOverToTheDeadClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration SHORT = Duration.ofMillis(5);
 
-    /** The call to the dead may fail before Ratis looks at it, or after: one time of three on an idle machine. */
+    /**
+     * Repetitions to hit the race: the call to the dead member may fail before or after Ratis checks its result. On an idle machine, one
+     * attempt in three hits it.
+     */
     private static final int TIMES = 50;
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);

@@ -13,34 +13,34 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * A slow network in front of a member: messages that a test holds up arrive when it lets them go, each call in its order.
- * Thread-safe.
+ * Simulates a slow network in front of a member. Delays matching messages until the test releases them, and preserves the order within each
+ * call. Thread-safe.
  */
 final class HeldMessages implements ServerInterceptor {
     private final List<Predicate<Object>> held = new ArrayList<>();
     private final List<Object> waiting = new ArrayList<>();
 
-    /** Entries from a member. */
+    /** Matches appends with entries from a member. */
     static Predicate<Object> entriesFrom(String nodeId) {
         return message -> message instanceof AppendEntriesRequestProto append
                 && append.getEntriesCount() > 0
                 && isFrom(append.getServerRequest().getRequestorId(), nodeId);
     }
 
-    /** Heartbeats from a member. */
+    /** Matches heartbeats from a member. */
     static Predicate<Object> heartbeatsFrom(String nodeId) {
         return message -> message instanceof AppendEntriesRequestProto append
                 && append.getEntriesCount() == 0
                 && isFrom(append.getServerRequest().getRequestorId(), nodeId);
     }
 
-    /** Votes and pre-votes for a member. */
+    /** Matches vote and pre-vote requests from a candidate. */
     static Predicate<Object> votesFor(String nodeId) {
         return message -> message instanceof RequestVoteRequestProto vote
                 && isFrom(vote.getServerRequest().getRequestorId(), nodeId);
     }
 
-    /** Questions whether there would be a vote for a member. */
+    /** Matches pre-vote requests from a candidate. */
     static Predicate<Object> preVotesFor(String nodeId) {
         return votesFor(nodeId).and(message -> message instanceof RequestVoteRequestProto vote && vote.getPreVote());
     }
@@ -49,24 +49,24 @@ final class HeldMessages implements ServerInterceptor {
         return requestorId.toStringUtf8().equals(nodeId);
     }
 
-    /** Holds up what comes from now on. */
+    /** Delays matching messages from now on. */
     synchronized Predicate<Object> hold(Predicate<Object> messages) {
         held.add(messages);
         return messages;
     }
 
-    /** True when one of these has come and is held up. */
+    /** Returns whether a matching message is currently delayed. */
     synchronized boolean isHolding(Predicate<Object> messages) {
         return waiting.stream().anyMatch(messages);
     }
 
-    /** Lets messages go. */
+    /** Stops delaying the messages that match a predicate passed to {@link #hold}. */
     synchronized void release(Predicate<Object> messages) {
         held.remove(messages);
         notifyAll();
     }
 
-    /** Lets everything go. */
+    /** Releases all delayed messages. */
     synchronized void releaseAll() {
         held.clear();
         notifyAll();

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** The other nodes' own port, without a network: calls reach them unless the link is cut, and answers find their way back or not. */
+/** Calls other nodes without a network. Requests fail and responses are lost on partitioned links. */
 class InProcessPeers implements Peers {
     private final String self;
     private final RegistryGroup group;
@@ -45,7 +45,7 @@ class InProcessPeers implements Peers {
                         node.member().consensus().term()));
     }
 
-    /** Nobody compares states here. */
+    /** Returns no digest, because these tests run no consistency checks. */
     @Override
     public CompletableFuture<OptionalLong> stateDigest(String nodeId, long logIndex, Duration timeout) {
         return CompletableFuture.completedFuture(OptionalLong.empty());
@@ -62,7 +62,7 @@ class InProcessPeers implements Peers {
                 .background()
                 .execute(() -> call.apply(target).whenComplete((value, failure) -> {
                     if (!group.links().reaches(nodeId, self)) {
-                        return; // the answer is lost
+                        return; // the response is lost
                     }
                     if (failure != null) {
                         answer.completeExceptionally(failure);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster has grown to three members, and a chunk from before reaches n1. Its leader is played. */
+/** Tests a delayed snapshot chunk that reaches n1 after the cluster has grown to three members. The leader is a fake. */
 class LateChunksClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final Duration NEVER = Duration.ofHours(1);

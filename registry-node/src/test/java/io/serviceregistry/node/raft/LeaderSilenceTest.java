@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** When a follower has heard nothing for too long. */
 class LeaderSilenceTest {
     private static final Duration MIN = Duration.ofMillis(500);
     private static final Duration MAX = Duration.ofMillis(1_000);
@@ -35,11 +34,11 @@ class LeaderSilenceTest {
         assertThat(borneMillis()).allMatch(borne -> borne >= 750 && borne <= 833);
         silence.takeTurn("n5", List.of("n5", "n1", "n4", "n2"));
         assertThat(borneMillis()).allMatch(borne -> borne >= 875 && borne <= 927);
-        silence.takeTurn("n9", List.of("n1")); // no voter: nothing changes
+        silence.takeTurn("n9", List.of("n1")); // not a voter, so the slot is unchanged
         assertThat(borneMillis()).allMatch(borne -> borne >= 875 && borne <= 927);
     }
 
-    /** For how long silences were borne, to the next look. */
+    /** Returns the observed election timeouts of many rounds, rounded up to the next poll. */
     private List<Long> borneMillis() {
         heard(Duration.ZERO);
         List<Long> borne = new ArrayList<>();
@@ -111,7 +110,7 @@ class LeaderSilenceTest {
         assertThat(look()).isTrue();
     }
 
-    /** A heartbeat comes, and a while passes. */
+    /** Simulates a heartbeat, and then keeps polling for the given time. */
     private void heard(Duration ago) {
         heardNanos = clock.monotonicNanos();
         look();

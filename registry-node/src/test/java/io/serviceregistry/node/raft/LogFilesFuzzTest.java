@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** The files of a log are read or called damaged, by their names and by their bytes. */
+/** Fuzzes the names and contents of log files, which must be either read correctly or reported as damaged. */
 class LogFilesFuzzTest {
     private static final int LONGEST_NAME = 255;
 
@@ -34,7 +34,7 @@ class LogFilesFuzzTest {
 
     @BeforeEach
     void beQuiet() {
-        reader.setLevel(Level.OFF); // a line for each input that is cut off
+        reader.setLevel(Level.OFF); // Ratis logs a line for each truncated input
     }
 
     @AfterEach
@@ -64,7 +64,7 @@ class LogFilesFuzzTest {
             })
     void names(String good) {
         Fuzz.text(getClass(), good, DamagedLogException.class, name -> {
-            // The good name of a closed segment promises entries, which this file has not.
+            // Skips the valid name: that of a closed segment implies entries, which this file lacks.
             if (!name.equals(good) && name.matches("\\w[\\w.-]*") && name.length() <= LONGEST_NAME) {
                 readFileOf(name);
             }
@@ -101,7 +101,7 @@ class LogFilesFuzzTest {
                         .isIn(Mark.NONE, raised));
     }
 
-    /** What is read of it is the beginning of what was written. */
+    /** Fuzzes a segment, and asserts that the entries read are a prefix of those written. */
     private void fuzz(Segment segment) throws IOException {
         Fuzz.bytes(getClass(), Files.readAllBytes(segment.file()), DamagedLogException.class, bytes -> {
             Files.write(segment.file(), bytes);

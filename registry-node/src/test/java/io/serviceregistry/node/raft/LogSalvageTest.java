@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each entry of the log registers one instance. */
+/** Salvages a log in which each entry registers one instance. */
 class LogSalvageTest {
     private static final String CLUSTER = "test";
     private static final int LAST = 9;

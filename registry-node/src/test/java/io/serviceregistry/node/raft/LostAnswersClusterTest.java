@@ -18,7 +18,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two members of three go on writing when the acknowledgements of all entries in flight were lost, as with a connection that breaks. */
+/**
+ * Tests that two of three members keep committing after the acknowledgements of all entries in flight were lost, as with a broken
+ * connection.
+ */
 class LostAnswersClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int IN_FLIGHT = 4;

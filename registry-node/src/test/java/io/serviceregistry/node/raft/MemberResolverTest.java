@@ -16,7 +16,7 @@ import org.apache.ratis.thirdparty.io.grpc.SynchronizationContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a channel hears of where a node is; whatever is thrown at it would end it for good. */
+/** Tests that the resolver reports failures as results, because an exception would break the gRPC channel permanently. */
 class MemberResolverTest {
     private final MemberNames names = new MemberNames(member -> Optional.of("127.0.1.8:7601"));
     private final Queue<Runnable> threads = new ArrayDeque<>();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The follower n1 knows the voters n1, n2 and n3. The test plays a leader that has removed n3, and sends a snapshot of entry 50. */
+/** Follower n1 has the voters n1, n2 and n3. The test acts as a leader that has removed n3, and sends a snapshot at index 50. */
 class MembersAfterSnapshotClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final Duration NEVER = Duration.ofHours(1);

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members are who they are by their ids, wherever they listen. */
+/** Tests that members are identified by their ids, not by their addresses. */
 class MovedMembersClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** n1 leads from the beginning, and keeps to it without followers for so long. */
+    /** Long enough that n1, the first leader, stays the leader while its followers are down. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
@@ -123,7 +123,7 @@ class MovedMembersClusterTest {
         return TimeDuration.valueOf(duration.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Counts what comes to a member and is for another. */
+    /** Counts the messages that a member receives although they are addressed to another. */
     private final class Strays implements ServerInterceptor {
         private final String nodeId;
 

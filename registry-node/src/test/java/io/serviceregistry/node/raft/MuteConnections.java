@@ -10,16 +10,17 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Takes in every connection to an address and never says a word, as the kernel does for a process that is stopped. What was
- * taken in stays open after {@link #stopListening}, so that another may listen there: to those who are connected nothing has
- * happened.
+ * Accepts all connections to an address and never responds, as the kernel does for a suspended process. Accepted connections stay open
+ * after {@link #stopListening}, so another server can bind the port without the connected clients noticing.
  */
 final class MuteConnections implements AutoCloseable {
     private final ServerSocket listener;
     private final List<Socket> taken = new CopyOnWriteArrayList<>();
     private final Thread taker = new Thread(this::take, "mute");
 
-    /** Listens on "127.0.0.1:port". */
+    /**
+     * @param address the "127.0.0.1:port" to listen on
+     */
     MuteConnections(String address) {
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         ClosedPorts.awaitFree(port);
@@ -40,16 +41,16 @@ final class MuteConnections implements AutoCloseable {
                 taken.add(listener.accept());
             }
         } catch (IOException e) {
-            // It listens no more.
+            // The listener was closed.
         }
     }
 
-    /** How many have connected. */
+    /** Returns the number of accepted connections. */
     int count() {
         return taken.size();
     }
 
-    /** The port is free when this returns: the thread that waits for a connection is the one that closes it. */
+    /** Closes the listener, and waits for the accepting thread, because the port is free only once that thread has returned. */
     void stopListening() {
         try {
             listener.close();

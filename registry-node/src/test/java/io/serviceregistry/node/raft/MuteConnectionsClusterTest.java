@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A connection that nobody answers is given up within seconds; TCP would keep it for hours. */
+/** Tests that an unresponsive Raft connection is closed within seconds, although TCP would keep it open for hours. */
 class MuteConnectionsClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration SECONDS = Duration.ofSeconds(15);
@@ -58,14 +58,15 @@ class MuteConnectionsClusterTest {
         await().atMost(PATIENCE).until(() -> n1.leads() || n2.leads());
         RaftMember leader = n1.leads() ? n1 : n2;
         RaftMember candidate = n1.leads() ? n2 : n1;
-        // Ratis does not count the vote of a member whose log is empty, and nobody votes for one that lacks entries.
+        // Replicate an entry first: Ratis ignores the vote of a member with an empty log, and a lagging candidate gets
+        // no votes.
         assertThat(leader.propose(Fixtures.register("payments/p1"))).succeedsWithin(PATIENCE);
         await().atMost(PATIENCE).until(() -> n3.knows("payments/p1") && candidate.knows("payments/p1"));
         close(n3);
         try (MuteConnections mute = new MuteConnections(members.address("n3"))) {
             await().atMost(PATIENCE).until(() -> mute.count() == 2);
             close(leader);
-            await().atMost(PATIENCE).until(() -> mute.count() > 2); // the candidate dials as well
+            await().atMost(PATIENCE).until(() -> mute.count() > 2); // the candidate has connected too
             mute.stopListening();
 
             start(members, "n3", NEVER);

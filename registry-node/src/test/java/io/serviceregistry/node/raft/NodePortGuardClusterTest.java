@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Raft port of a node is for Raft's talk between nodes: nobody writes, changes the members or removes the group through it. */
+/** Tests that the Raft port serves only calls between nodes, so that clients cannot write, change the membership or remove the group. */
 class NodePortGuardClusterTest {
     private static final Duration NEVER = Duration.ofHours(1);
 
@@ -62,7 +62,7 @@ class NodePortGuardClusterTest {
                         .returns("this port is for the nodes of the cluster only", Status::getDescription));
     }
 
-    /** Ratis answers itself: the request names no group. */
+    /** The call passes the guard, and fails in Ratis because the request has no group id. */
     @Test
     void aCallOfAnotherNodeGetsThrough() {
         byte[] question = RequestVoteRequestProto.getDefaultInstance().toByteArray();
@@ -72,7 +72,7 @@ class NodePortGuardClusterTest {
                 .isNotIn(Status.Code.PERMISSION_DENIED, Status.Code.UNAVAILABLE, Status.Code.UNIMPLEMENTED);
     }
 
-    /** What becomes of a call with these bytes, whatever its types. */
+    /** Calls a method with raw bytes, and returns the resulting status. */
     private Status statusOf(MethodDescriptor<?, ?> method, byte[] message) {
         MethodDescriptor<byte[], byte[]> raw = MethodDescriptor.<byte[], byte[]>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)

@@ -4,7 +4,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A thread that loses the processor, once, where a test wants it to, until the test lets it go on. Thread-safe. */
+/** Pauses one thread at a chosen point until the test resumes it, as if the thread had been descheduled. Thread-safe. */
 final class Pause {
     private static final long TOO_LONG_SECONDS = 120;
 
@@ -12,12 +12,12 @@ final class Pause {
     private final CountDownLatch reached = new CountDownLatch(1);
     private final CountDownLatch resumed = new CountDownLatch(1);
 
-    /** The next thread that comes is paused. */
+    /** Makes the next thread that reaches this point pause. */
     void arm() {
         armed.set(true);
     }
 
-    /** To be called where the thread is to pause; true when it was paused here, and let go. */
+    /** Pauses the calling thread if this point is armed. Returns true if the thread was paused and then resumed. */
     boolean here() {
         if (!armed.compareAndSet(true, false)) {
             return false;

@@ -8,11 +8,11 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
 /**
- * A thread of a member that loses the processor between the check of an entry's term and the entry's place in the log. Knows
- * the member's threads because Ratis appends in the thread of the call: were that not so, the pause would never come.
+ * Pauses a member's thread between the term check of an entry and its append to the log. Identifies the member's threads by intercepting
+ * its calls, so it works only because Ratis appends on the thread of the call.
  */
 final class PausedAppend implements ServerInterceptor, AutoCloseable {
-    /** Where {@code LogSegment}, which is not public, lets tests in: just before the record becomes visible. */
+    /** Ratis' injection point just before a record becomes visible. Copied from {@code LogSegment}, which is not public. */
     private static final String APPEND_RECORD = "LogSegment.append";
 
     private final ThreadLocal<Boolean> ofThisMember = ThreadLocal.withInitial(() -> false);
@@ -22,7 +22,7 @@ final class PausedAppend implements ServerInterceptor, AutoCloseable {
         CodeInjectionForTesting.put(APPEND_RECORD, (segment, termIndex, more) -> ofThisMember.get() && pause.here());
     }
 
-    /** The member's next entry is paused. */
+    /** Pauses the member's next append. */
     void arm() {
         pause.arm();
     }

@@ -12,8 +12,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * A thread of a member that loses the processor after the check of an entry's term and before it asks for the log, so that others
- * can use the log meanwhile: when it looks at the entries for the first time after it has let the division's lock go.
+ * Pauses a member's thread after the term check of an entry and before it locks the log, so that other threads can use the log meanwhile.
+ * The pause occurs at the first access to the entries after the division lock is released.
  */
 final class PausedEntries implements ServerInterceptor {
     private final Pause pause;
@@ -23,7 +23,7 @@ final class PausedEntries implements ServerInterceptor {
         this.pause = pause;
     }
 
-    /** The member in front of which this stands. */
+    /** Sets the member whose calls are intercepted. */
     void of(RaftMember member) {
         division = member.node().division();
     }
@@ -42,7 +42,7 @@ final class PausedEntries implements ServerInterceptor {
         };
     }
 
-    /** Protobuf hands out the list that it keeps in a private field. */
+    /** Replaces the request's private entry list, which Protobuf returns without copying, with one that can pause its reader. */
     private void replaceEntries(AppendEntriesRequestProto append) {
         try {
             Field entries = AppendEntriesRequestProto.class.getDeclaredField("entries_");

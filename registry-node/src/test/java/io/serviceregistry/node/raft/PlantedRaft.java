@@ -29,14 +29,14 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/** Members of the Raft group that lack something on purpose, for fault runs that must notice it. */
+/** Creates Raft members with deliberate bugs, to verify that fault injection runs detect them. */
 public final class PlantedRaft {
     private static final Duration FORCES_EVERY = Duration.ofSeconds(15);
     private static final Duration A_MOMENT = Duration.ofMillis(10);
 
     private PlantedRaft() {}
 
-    /** A member whose reads Ratis confirms by its own read index, see {@link #ratisReads}. */
+    /** Returns a member that confirms reads with Ratis' own read index; see {@link #ratisReads}. */
     public static RatisNode withRatisReads(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         RaftProperties properties = RatisProperties.of(settings);
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
@@ -44,9 +44,9 @@ public final class PlantedRaft {
     }
 
     /**
-     * A member that counts an entry as written before it is forced to the disk. All members force at the same moments, {@link
-     * #FORCES_EVERY} apart: a write is lost only if no member has it. It forgets its marks, by which it would notice the loss
-     * itself and stop voting before any judge has seen it.
+     * Returns a member that acknowledges entries before their fsync. All members fsync at the same moments, {@link #FORCES_EVERY} apart,
+     * because a write is lost only if no member has it. The member's marks are deleted, or it would detect the loss itself and stop voting
+     * before a checker sees it.
      */
     public static RatisNode withLateForces(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         RaftProperties properties = RatisProperties.of(settings);
@@ -58,7 +58,7 @@ public final class PlantedRaft {
         return member;
     }
 
-    /** Returns a member that truncates a damaged log, and then votes and stands for election as if it had lost nothing. */
+    /** Returns a member that truncates a damaged log, and then votes and starts elections as if it had lost nothing. */
     public static RatisNode withoutVotingFence(RaftSettings settings, RaftSurroundings surroundings)
             throws IOException {
         RatisNode member = new RatisNode(settings, surroundings);
@@ -68,7 +68,7 @@ public final class PlantedRaft {
         return member;
     }
 
-    /** What Ratis forces the log with when nothing waits for it. */
+    /** Returns the executor on which Ratis fsyncs the log when unsafe flush is enabled. */
     private static ExecutorService forcer(RaftLog log) {
         try {
             return (ExecutorService) field(field(log, "fileLogWorker"), "flushExecutor");
@@ -97,7 +97,10 @@ public final class PlantedRaft {
         slows.start();
     }
 
-    /** Not while a term begins: it begins a new file, and waits for the forces of the former. */
+    /**
+     * Blocks the fsync executor until the next interval. Returns early at the start of a term, when Ratis rolls the segment and waits for
+     * pending fsyncs.
+     */
     private static void holdForces(RaftServer.Division division) {
         long period = period();
         do {
@@ -119,12 +122,12 @@ public final class PlantedRaft {
             try {
                 return division.getRaftLog();
             } catch (IllegalStateException e) {
-                LockSupport.parkNanos(A_MOMENT.toNanos()); // it is opened when the node starts
+                LockSupport.parkNanos(A_MOMENT.toNanos()); // the log is opened when the node starts
             }
         }
     }
 
-    /** A member that takes every entry, and every expiry in it, for one of the term it is logged under. */
+    /** Returns a member that treats every entry, and every lease expiry in it, as proposed in the term under which it is logged. */
     public static RatisNode withoutTermCheck(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         return member(settings, surroundings, RatisProperties.of(settings), PlantedRaft::current);
     }
@@ -171,10 +174,10 @@ public final class PlantedRaft {
     }
 
     /**
-     * Linearizable reads as Ratis means them: its read index, and its wait until that is applied.
+     * Returns a read barrier that uses Ratis' linearizable reads: its read index, and its wait until that index is applied.
      *
-     * <p>Our state machine refuses to be queried, and Ratis asks it only after the two: so that very refusal says that the
-     * read is confirmed, and the view then is what the read would have seen.
+     * <p>Ratis queries the state machine only after both steps, and ours rejects all queries. That rejection therefore means that the read
+     * is confirmed, and the current view is the state that the read would have seen.
      */
     public static ReadBarrier ratisReads(RatisNode node, Views views) {
         RaftServer.Division division = node.division();

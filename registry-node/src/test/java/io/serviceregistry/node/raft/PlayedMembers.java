@@ -30,8 +30,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * All members of a group but one, as a test plays them: they vote for whoever asks, and one of them says to the real member what a
- * leader says. Thread-safe.
+ * Fakes all members of a Raft group except one. They grant every vote, and one of them acts as the leader of the real member. Thread-safe.
  */
 final class PlayedMembers extends RaftServerProtocolServiceImplBase implements AutoCloseable {
     private final Member leader;
@@ -40,7 +39,9 @@ final class PlayedMembers extends RaftServerProtocolServiceImplBase implements A
     private final ManagedChannel channel;
     private final Queue<RequestVoteRequestProto> votes = new ConcurrentLinkedQueue<>();
 
-    /** @param real the one that is not played; the first of the others leads */
+    /**
+     * @param real the id of the real member; the first of the others acts as the leader
+     */
     PlayedMembers(RaftMembers group, String real) {
         this.real = group.all().stream()
                 .filter(member -> member.id().equals(real))
@@ -68,7 +69,7 @@ final class PlayedMembers extends RaftServerProtocolServiceImplBase implements A
         }
     }
 
-    /** How often the real member has asked for a vote, pre-votes aside. */
+    /** Returns the number of vote requests from the real member, excluding pre-votes. */
     int votes() {
         return votes.size();
     }
@@ -90,7 +91,7 @@ final class PlayedMembers extends RaftServerProtocolServiceImplBase implements A
         answer.onCompleted();
     }
 
-    /** The leader's question for the real member's vote, as a candidate whose log is empty. */
+    /** Returns a vote request to the real member from a candidate with an empty log. */
     RequestVoteRequestProto standing(long term) {
         return RequestVoteRequestProto.newBuilder()
                 .setServerRequest(request())
@@ -98,7 +99,7 @@ final class PlayedMembers extends RaftServerProtocolServiceImplBase implements A
                 .build();
     }
 
-    /** The leader sends chunks of a snapshot, without waiting for an answer in between or at the end. */
+    /** Sends snapshot chunks as the leader, without waiting for replies, and returns a future for the first reply. */
     CompletableFuture<InstallSnapshotReplyProto> install(InstallSnapshotRequestProto.Builder... chunks) {
         CompletableFuture<InstallSnapshotReplyProto> answer = new CompletableFuture<>();
         StreamObserver<InstallSnapshotRequestProto> call =
@@ -110,7 +111,7 @@ final class PlayedMembers extends RaftServerProtocolServiceImplBase implements A
         return answer;
     }
 
-    /** The leader sends entries on a stream of their own, as after a broken connection. */
+    /** Sends entries as the leader on a new stream, as after a broken connection. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto.Builder entries) {
         CompletableFuture<AppendEntriesReplyProto> answer = new CompletableFuture<>();
         RaftServerProtocolServiceGrpc.newStub(channel)

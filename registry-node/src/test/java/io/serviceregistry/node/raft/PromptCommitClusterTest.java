@@ -25,9 +25,9 @@ import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Followers apply what is committed at once, however far away the next heartbeat is, and on a log that is quiet otherwise. */
+/** Tests that followers of an idle cluster apply committed entries immediately, without waiting for the next heartbeat. */
 class PromptCommitClusterTest {
-    /** Heartbeats come every half of it. */
+    /** Heartbeats are sent at half this interval. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(120);
 
     private static final Duration LESS_THAN_A_HEARTBEAT = Duration.ofSeconds(30);
@@ -76,7 +76,7 @@ class PromptCommitClusterTest {
                 .doesNotContain(0L);
     }
 
-    /** Starts n1, which stands for election at once; and starts it again if the others were too slow to vote. */
+    /** Starts n1 with a short first election timeout, and restarts it if the others were too slow to vote. */
     private RaftMember startLeader(RaftMembers members) {
         RaftMember[] n1 = {start(members, "n1", Duration.ofMillis(200))};
         AtomicInteger looks = new AtomicInteger();
@@ -103,7 +103,7 @@ class PromptCommitClusterTest {
         return TimeDuration.valueOf(duration.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Keeps those that come. */
+    /** Records incoming heartbeats. */
     private final class Heartbeats implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(

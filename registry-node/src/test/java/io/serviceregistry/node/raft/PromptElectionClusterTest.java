@@ -19,12 +19,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that is gone is replaced within the longest election timeout, not within twice as long. */
+/** Tests that a dead leader is replaced within the maximum election timeout, not twice that time. */
 class PromptElectionClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration MIN = Duration.ofMillis(200);
 
-    /** Short enough for one step of the clock: a longer step would be taken for a pause of the process. */
+    /** Maximum election timeout. Short enough for a single clock step, because a longer step would count as a process pause. */
     private static final Duration MAX = Duration.ofMillis(250);
 
     @TempDir
@@ -37,14 +37,14 @@ class PromptElectionClusterTest {
         Concurrently.forEach(running, RaftMember::close);
     }
 
-    /** Ratis' own timers are off, and the follower's clock moves by little more than the longest timeout. */
+    /** Ratis' own timers are disabled, and the follower's clock advances by little more than the maximum election timeout. */
     @Test
     void theFollowerCallsTheElectionOnTime() {
         RaftMembers members = new RaftMembers(directory, 3);
         ManualClock clock = new ManualClock();
         RaftSettings settings = members.settings("n2", MIN, MAX);
         RaftProperties properties = CalledElections.withoutRatisTimer(settings);
-        Rpc.setRequestTimeout(properties, CalledElections.millis(PATIENCE)); // it asks once
+        Rpc.setRequestTimeout(properties, CalledElections.millis(PATIENCE)); // the pre-vote is not retried
         RaftMember n1 = keep(RaftMember.steady(members.settings("n1", MIN, MAX), RatisNode.guards("n1")));
         RaftMember n2 = keep(new RaftMember(settings, properties, clock));
         RaftMember n3 = keep(RaftMember.steady(members.settings("n3", MIN, MAX), RatisNode.guards("n3")));
@@ -58,8 +58,8 @@ class PromptElectionClusterTest {
                 .allSatisfy(member -> assertThat(silence(member)).isGreaterThan(MAX)));
         assertThat(n2.consensus().role()).isEqualTo(Role.FOLLOWER);
         n2.timer().execute(() -> {
-            clock.advance(MAX); // between two of its looks
-            // A follower that wakes late listens for a last part of the timeout. It has woken before this task runs.
+            clock.advance(MAX); // between two polls of the election timer
+            // A follower that wakes up late still polls for a part of the timeout. It wakes up before this task runs.
             var unused =
                     n2.timer().schedule(() -> clock.advance(MIN.dividedBy(5)), MAX.toMillis(), TimeUnit.MILLISECONDS);
         });
@@ -68,7 +68,7 @@ class PromptElectionClusterTest {
         eventually(() -> assertThat(n2.wasToldReady()).isTrue());
     }
 
-    /** As Ratis measures it. */
+    /** Returns the time since the follower's last contact with its leader, as Ratis measures it. */
     private static Duration silence(RaftMember follower) {
         return Duration.ofMillis(follower.node()
                 .division()

@@ -24,19 +24,19 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.SizeInBytes;
 
-/** Small logs on the disk, written and read by Ratis itself. */
+/** Writes and reads small Raft logs on disk with Ratis' own classes. */
 final class RaftLogs {
     static final SizeInBytes LARGEST_ENTRY =
-            SizeInBytes.valueOf("4KB"); // the reader makes room for one: as little as will do;
+            SizeInBytes.valueOf("4KB"); // small, because the reader allocates a buffer of this size
 
     private RaftLogs() {}
 
-    /** Writes entries 0 to {@code entries - 1} of term 1 and returns the directory with the files, the last one open. */
+    /** Writes entries 0 to {@code entries - 1} of term 1, and returns the directory of the segments. The last segment is open. */
     static Path write(Path root, int entries) throws IOException {
         return write(root, entries, index -> ("entry " + index).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The same with other contents. */
+    /** Writes a log whose entries have the given contents, and returns the directory of the segments. */
     static Path write(Path root, int entries, LongFunction<byte[]> contents) throws IOException {
         try (RaftStorage storage = storage(root, RaftStorage.StartupOption.FORMAT)) {
             SegmentedRaftLog log = log(storage);
@@ -47,7 +47,8 @@ final class RaftLogs {
             List<Path> files = files(root.resolve("current"));
             List<byte[]> written = new ArrayList<>();
             for (Path file : files) {
-                written.add(Files.readAllBytes(file)); // as a crash leaves them: closing cuts off the padding
+                // Saved as a crash would leave them, because closing the log removes the padding.
+                written.add(Files.readAllBytes(file));
             }
             log.close();
             for (Path file : files(root.resolve("current"))) {
@@ -79,7 +80,7 @@ final class RaftLogs {
         return out.toByteArray();
     }
 
-    /** The index of the last entry that Ratis finds when it opens a log. */
+    /** Returns the index of the last entry that Ratis finds when it opens the log. */
     static long lastIndex(Path root) throws IOException {
         try (RaftStorage storage = storage(root, RaftStorage.StartupOption.RECOVER)) {
             SegmentedRaftLog log = log(storage);
@@ -92,7 +93,7 @@ final class RaftLogs {
         }
     }
 
-    /** The files of a log, the oldest first. */
+    /** Returns the segment files of a log, oldest first. */
     static List<Path> files(Path current) throws IOException {
         try (Stream<Path> files = Files.list(current)) {
             return files.filter(file -> String.valueOf(file.getFileName()).startsWith("log_"))

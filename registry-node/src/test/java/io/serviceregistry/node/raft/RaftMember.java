@@ -40,7 +40,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
-/** A real member of a Raft group with a real state behind it, and nothing in front. Thread-safe. */
+/** A real Raft member with a real state machine, but without a write path or protocol servers. Thread-safe. */
 final class RaftMember implements AutoCloseable {
     private final RatisNode node;
     private volatile boolean toldReady;
@@ -51,17 +51,17 @@ final class RaftMember implements AutoCloseable {
     private final Queue<String> faults = new ConcurrentLinkedQueue<>();
     private final Map<String, String> moved = new ConcurrentHashMap<>();
 
-    /** Starts a first voter; its interceptors see the calls of the others, the last one first. */
+    /** Starts an initial voter. The interceptors see the calls of other members, and the last one runs first. */
     RaftMember(RaftSettings settings, List<? extends ServerInterceptor> interceptors) {
         this(settings, settings.members(), interceptors);
     }
 
-    /** Starts a member that knows these voters: none when it is to join the group later. */
+    /** Starts a member with the given initial voters, which are empty if it joins the group later. */
     RaftMember(RaftSettings settings, List<Member> firstVoters, List<? extends ServerInterceptor> interceptors) {
         this(settings, firstVoters, interceptors, RatisProperties.of(settings));
     }
 
-    /** Starts a member with settings of Ratis that were changed for a test. */
+    /** Starts a member with custom Ratis properties. */
     RaftMember(
             RaftSettings settings,
             List<Member> firstVoters,
@@ -70,7 +70,7 @@ final class RaftMember implements AutoCloseable {
         this(settings, firstVoters, interceptors, properties, new SystemClock(), true);
     }
 
-    /** Starts a first voter that measures the silence of its leader by this clock. */
+    /** Starts an initial voter whose election timer uses the given clock. */
     RaftMember(RaftSettings settings, RaftProperties properties, Clock clock) {
         this(settings, settings.members(), RatisNode.guards(settings.nodeId()), properties, clock, true);
     }
@@ -109,18 +109,18 @@ final class RaftMember implements AutoCloseable {
         }
     }
 
-    /** One that has not come to its start. */
+    /** Creates a member without starting it. */
     static RaftMember notStarted(RaftSettings settings) {
         return new RaftMember(
                 settings, settings.members(), List.of(), RatisProperties.of(settings), new SystemClock(), false);
     }
 
-    /** Starts a first voter that keeps its role until it is told to {@link #lead}, or to hand over. */
+    /** Starts an initial voter whose role changes only through {@link #lead} or a leadership transfer. */
     static RaftMember steady(RaftSettings settings, List<? extends ServerInterceptor> interceptors) {
         return steady(settings, settings.members(), interceptors);
     }
 
-    /** The same, of a member that knows these voters. */
+    /** Starts a member with the given initial voters and without election timers. */
     static RaftMember steady(
             RaftSettings settings, List<Member> firstVoters, List<? extends ServerInterceptor> interceptors) {
         return new RaftMember(
@@ -130,7 +130,7 @@ final class RaftMember implements AutoCloseable {
                 CalledElections.withoutRatisTimer(settings));
     }
 
-    /** Stands for election until it leads and takes entries; nobody else must lead. */
+    /** Triggers elections until this member is a ready leader. No other member may be the leader. */
     void lead() {
         await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             CalledElections.stand(node);
@@ -174,22 +174,22 @@ final class RaftMember implements AutoCloseable {
         return node;
     }
 
-    /** What this member thought was the end of it. */
+    /** Returns the fatal errors that this member has reported. */
     List<String> faults() {
         return List.copyOf(faults);
     }
 
-    /** True when the library has closed it: a node ends then. */
+    /** Returns whether Ratis has closed this member, which would make a real node exit. */
     boolean hasEnded() {
         return !node.isAlive();
     }
 
-    /** True when it has led, and was told when it could propose. */
+    /** Returns whether this member was ever notified that it is ready as the leader. */
     boolean wasToldReady() {
         return toldReady;
     }
 
-    /** True when it leads and takes entries. */
+    /** Returns whether this member is the leader and accepts proposals. */
     boolean leads() {
         return consensus().isLeaderReady();
     }
@@ -204,12 +204,12 @@ final class RaftMember implements AutoCloseable {
                 .thenApply(results -> results.get(0));
     }
 
-    /** True when an instance "service/instance" is registered as far as this member has applied. */
+    /** Returns whether the instance "service/instance" is registered in this member's applied state. */
     boolean knows(String path) {
         return views.current().find(Fixtures.key(path)).isPresent();
     }
 
-    /** It is told that another member is elsewhere. */
+    /** Notifies this member of another member's new address. */
     void hearsOfMove(String memberId, String address) {
         moved.put(memberId, address);
         node.membersMoved();
@@ -219,7 +219,7 @@ final class RaftMember implements AutoCloseable {
         return node.transferLeadership(Optional.of(nodeId), timeout);
     }
 
-    /** What a test that waited in vain wants to know. */
+    /** Describes the member's Raft state for assertion failures. */
     @Override
     public String toString() {
         ConsensusView view = consensus();
@@ -240,9 +240,9 @@ final class RaftMember implements AutoCloseable {
         }
     }
 
-    /** Keeps whether the node was told that it is ready to lead. */
+    /** Records whether the member was notified that it is ready as the leader. */
     private final class Ears implements ApplyListener {
-        /** Whoever hears of a change looks it up. */
+        /** Checks that a change is visible in the current view before listeners are notified. */
         @Override
         public void changed(List<ChangeSet> changes) {
             long seen = views.current().image().revision();

@@ -13,14 +13,14 @@ import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 
-/** The addresses and settings of a group of members on the loopback. */
+/** The addresses and settings of a Raft group on the loopback interface. */
 final class RaftMembers {
     static final String CLUSTER = "test";
 
     private final Path directory;
     private final List<Member> all = new ArrayList<>();
 
-    /** Members n1, n2 and so on, each with a directory of its own below the given one. */
+    /** Defines members n1, n2 and so on, each with its own subdirectory of {@code directory}. */
     RaftMembers(Path directory, int count) {
         this.directory = directory;
         List<Integer> ports = FreePorts.find(count);
@@ -29,7 +29,7 @@ final class RaftMembers {
         }
     }
 
-    /** One whom nobody but Raft calls. */
+    /** Returns a member that has only a Raft address. */
     static Member member(String nodeId, String address) {
         return new Member(nodeId, NodeAddresses.parse(port -> port == Port.RAFT ? address : null));
     }
@@ -57,7 +57,7 @@ final class RaftMembers {
         return directory.resolve(nodeId).resolve(RatisNode.groupUuid(CLUSTER).toString());
     }
 
-    /** One of them is to start elsewhere from now on; returns where. */
+    /** Assigns a member a new address for its next start, and returns that address. */
     String move(String nodeId) {
         String address = "127.0.0.1:" + FreePorts.find(1).get(0);
         all.replaceAll(member -> member.id().equals(nodeId) ? member(nodeId, address) : member);
@@ -73,18 +73,18 @@ final class RaftMembers {
                 .toString();
     }
 
-    /** Where a "127.0.0.1:port" is. */
+    /** Converts "127.0.0.1:port" to a socket address. */
     static InetSocketAddress socket(String address) {
         return new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
     }
 
-    /** Settings of one of them, in a group that begins with all of them. */
+    /** Returns the settings of one member, with all members as initial voters. */
     RaftSettings settings(String nodeId, Duration electionTimeoutMin, Duration electionTimeoutMax) {
         return settings(nodeId, electionTimeoutMin, electionTimeoutMax, 100_000);
     }
 
-    /** The same, with a snapshot after so many entries. */
+    /** Returns the settings of a member that takes a snapshot every {@code snapshotEntries} entries. */
     RaftSettings settings(
             String nodeId, Duration electionTimeoutMin, Duration electionTimeoutMax, long snapshotEntries) {
         return new RaftSettings(

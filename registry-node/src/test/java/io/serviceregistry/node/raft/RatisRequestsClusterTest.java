@@ -26,12 +26,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node asks of its Raft member: nobody waits for it, and a no is told from a perhaps. */
+/**
+ * Tests that administrative requests never block the caller, and that definite rejections are distinguished from indeterminate outcomes.
+ */
 class RatisRequestsClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final int SNAPSHOT_ENTRIES = 5;
 
-    /** After a snapshot is written Ratis is asked, once by then, to purge its log. */
+    /** Time after a snapshot by which the first log purge has been requested. */
     private static final Duration PURGED_BY = Duration.ofMillis(1_500);
 
     @TempDir
@@ -52,8 +54,8 @@ class RatisRequestsClusterTest {
             register(n1, 1);
             assertThat(n1.node().snapshotIndex()).isPositive();
         });
-        register(n1, 2); // else there is nothing to purge for
-        synchronized (n1.node().division()) { // as Ratis does for as long as the disk takes
+        register(n1, 2); // Ratis purges only if entries were applied after the snapshot
+        synchronized (n1.node().division()) { // as Ratis does during a slow write of its vote
             n1.timer().execute(() -> n1.handOver("n1", Duration.ofSeconds(1)));
             Future<?> later = n1.timer().schedule(() -> {}, PURGED_BY.toMillis(), TimeUnit.MILLISECONDS);
             assertThat(later).succeedsWithin(PATIENCE);
@@ -67,7 +69,7 @@ class RatisRequestsClusterTest {
         n1.lead();
         List<Member> present = n1.node().members();
         CompletableFuture<Void> n2Joins =
-                n1.node().changeVoters(present, members.all().subList(0, 2)); // it is down
+                n1.node().changeVoters(present, members.all().subList(0, 2)); // n2 is down
 
         assertFailure(n1.node()
                         .changeVoters(
@@ -104,7 +106,7 @@ class RatisRequestsClusterTest {
 
     @Test
     void whatHasBegunIsNotCalledRefusedHoweverLateItsAnswerIsLookedAt() {
-        RaftMembers members = new RaftMembers(directory, 4); // n3 is down, n4 no member
+        RaftMembers members = new RaftMembers(directory, 4); // n3 is down, and n4 is not a member
         RaftMember leader = start(members, "n1", 3);
         RaftMember follower = start(members, "n2", 3);
         leader.lead();
@@ -120,7 +122,9 @@ class RatisRequestsClusterTest {
                 .isInstanceOf(IndeterminateOutcomeException.class);
     }
 
-    /** Asks on a thread that stalls when Ratis has been asked: through {@code meanwhile}, and until the answer is there. */
+    /**
+     * Returns a request sender whose thread stalls after each call into Ratis, until {@code meanwhile} has run and the reply is complete.
+     */
     private static RatisRequests stalling(RaftMember member, Runnable meanwhile) {
         RaftServer.Division division = member.node().division();
         InvocationHandler stalls = (proxy, method, arguments) -> {

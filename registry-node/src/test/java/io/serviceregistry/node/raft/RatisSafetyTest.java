@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every setting of Ratis that would break a promise is refused by name. */
+/** Tests that every unsafe Ratis setting is rejected with an error that names it. */
 class RatisSafetyTest {
     private static final String STORAGE = "/var/lib/registry/n1/raft";
 
@@ -78,7 +78,7 @@ class RatisSafetyTest {
 
     @Test
     void aPathThatRatisWouldReadAsAnotherIsRefused() {
-        // Ratis replaces ${...} in every value, and reads a comma as the end of a directory.
+        // Ratis expands ${...} in every value, and treats a comma as a separator of directories.
         for (String path : List.of("/var/lib/${user.name}/raft", "/var/lib/a,b/raft")) {
             assertThatThrownBy(() -> RatisProperties.of(settings(path)))
                     .hasMessageContaining("raft.server.storage.dir")

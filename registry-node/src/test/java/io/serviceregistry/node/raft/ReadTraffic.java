@@ -19,11 +19,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A writer and a reader on each node, and the judge between them: no linearizable read may return a state older than a write
- * that was acknowledged, by whichever node, before the read began.
+ * Runs a writer and a reader on each node, and checks that no linearizable read misses a write that any node acknowledged before the read
+ * started.
  *
- * <p>Each writer counts up in an instance of its own. After a write of which nobody can say whether it happened it goes on
- * with another instance, so that a late one is not taken for a lost one.
+ * <p>Each writer increments a counter in its own instance. After a write with an indeterminate outcome it switches to a new instance, so
+ * that a delayed write is not mistaken for a lost one.
  */
 final class ReadTraffic implements AutoCloseable {
     private static final Duration WRITE_BUDGET = Duration.ofSeconds(3);
@@ -37,7 +37,7 @@ final class ReadTraffic implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
 
-    /** Begins on these nodes; those that do not run are left out while they do not. */
+    /** Starts the traffic on the given nodes. A node is skipped while it is not running. */
     ReadTraffic(RegistryGroup group, List<String> nodeIds) {
         this.group = group;
         for (String nodeId : nodeIds) {
@@ -55,17 +55,17 @@ final class ReadTraffic implements AutoCloseable {
         threads.add(thread);
     }
 
-    /** The reads that a node has answered so far. */
+    /** Returns the number of reads that a node has completed. */
     long reads(String nodeId) {
         return reads.getOrDefault(nodeId, new AtomicLong()).get();
     }
 
-    /** The writes acknowledged so far. */
+    /** Returns the number of acknowledged writes. */
     long writes() {
         return writes.get();
     }
 
-    /** What the judge has found. */
+    /** Returns descriptions of the stale reads found so far. */
     List<String> violations() {
         return List.copyOf(violations);
     }
@@ -112,7 +112,7 @@ final class ReadTraffic implements AutoCloseable {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (ExecutionException | TimeoutException e) {
-                // No quorum: no answer is no wrong answer.
+                // No quorum. A failed read does not violate linearizability.
             }
         }
     }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Linearizable, on real members that write and read without a pause while links are cut, leaders deposed and voters changed.
- * {@link StaleReadSchedulesClusterTest} shows single mistakes; here chance looks for those nobody has thought of. Longer with
+ * Tests linearizability on real members under continuous load, with random partitions, leader changes and membership changes.
+ * {@link StaleReadSchedulesClusterTest} covers known bugs; this test searches for unknown ones. Run it longer with
  * {@code -Dattack.seconds=600}.
  */
 class ReadsUnderAttackClusterTest {
@@ -95,7 +95,7 @@ class ReadsUnderAttackClusterTest {
         assertThat(traffic.violations()).isEmpty();
     }
 
-    /** Changes the voters while links are cut; who is no voter any more stops when it is over. */
+    /** Changes the voters during partitions, and then stops the removed members. */
     private void change(SplittableRandom random, Set<String> voters, List<String> leaving) {
         voters.stream().filter(id -> group.find(id) == null).forEach(group::startJoining);
         CompletableFuture<Void> change = CompletableFuture.runAsync(() -> group.changeVoters(voters));
@@ -109,7 +109,7 @@ class ReadsUnderAttackClusterTest {
         assertThat(traffic.violations()).isEmpty();
     }
 
-    /** Cuts some links of one node, most often of the leader, for about an election. */
+    /** Partitions one node, usually the leader, for about the duration of an election. */
     private void hurt(SplittableRandom random) {
         List<String> ids = group.running().map(RegistryMember::id).sorted().toList();
         String victim = random.nextInt(4) == 0

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
-/** A group of real members n1, n2 and so on, whose links a test cuts and whose voters it changes. Thread-safe. */
+/** A group of real members n1, n2 and so on, which a test can partition and reconfigure. Thread-safe. */
 final class RegistryGroup implements AutoCloseable {
-    /** Long enough for whatever must happen, on a slow machine too. */
+    /** A timeout that is long enough for any expected event, even on a slow machine. */
     static final Duration LONG = Duration.ofSeconds(60);
 
     private static final Duration HAND_OVER = Duration.ofSeconds(3);
@@ -29,22 +29,22 @@ final class RegistryGroup implements AutoCloseable {
     private final CutLinks links = new CutLinks();
     private final ConcurrentMap<String, RegistryMember> running = new ConcurrentHashMap<>();
 
-    /** Addresses for so many members; none runs yet. */
+    /** Reserves addresses for the given number of members, without starting any. */
     RegistryGroup(Path directory, int members, Duration electionTimeoutMin, Duration electionTimeoutMax) {
         this.members = new RaftMembers(directory, members);
         this.electionTimeoutMin = electionTimeoutMin;
         this.electionTimeoutMax = electionTimeoutMax;
     }
 
-    /** Starts the first voters, as many as these. */
+    /** Starts the given number of initial voters. */
     void start(int voters) {
         List<Member> first = members.all().subList(0, voters);
         first.forEach(voter -> start(voter.id(), first, electionTimeoutMin, electionTimeoutMax));
     }
 
     /**
-     * Starts the first voters. n1 leads, and is slow to notice that nobody follows it any more; others may be slow to notice
-     * that nobody leads. What could happen in a moment lasts as long as a test needs.
+     * Starts the initial voters with n1 as the leader. Long timeouts make n1 slow to detect the loss of its majority, and the named
+     * followers slow to detect the loss of their leader. This keeps short race windows open for the test.
      */
     void startSlow(int voters, String... patientFollowers) {
         Set<String> patient = Set.of(patientFollowers);
@@ -62,7 +62,7 @@ final class RegistryGroup implements AutoCloseable {
         });
     }
 
-    /** Starts a member that is to join. */
+    /** Starts a member that joins the group later. */
     void startJoining(String nodeId) {
         start(nodeId, List.of(), electionTimeoutMin, electionTimeoutMax);
     }
@@ -74,15 +74,15 @@ final class RegistryGroup implements AutoCloseable {
         running.put(nodeId, new RegistryMember(member, new InProcessPeers(nodeId, this)));
     }
 
-    /** Stops a member for good. */
+    /** Stops a member, and removes it from the running ones. */
     void stop(String nodeId) {
         member(nodeId).close();
         running.remove(nodeId);
     }
 
     /**
-     * Makes these the voters, with whichever leader does it. Starts again which of them have ended meanwhile, as a node's
-     * supervisor does: Ratis ends a member that misses the leader's heartbeats while it is not yet a voter.
+     * Changes the voters through the current leader, retrying until the change is committed. Restarts new voters that have closed
+     * meanwhile, as a supervisor would: Ratis closes a joining member that misses the leader's heartbeats.
      */
     void changeVoters(Collection<String> ids) {
         List<Member> voters = members.all().stream()
@@ -90,7 +90,7 @@ final class RegistryGroup implements AutoCloseable {
                 .toList();
         await().atMost(LONG).pollInterval(Duration.ofMillis(200)).untilAsserted(() -> {
             restartEnded(ids);
-            // Aside: a leader that is voted out closes itself under Ratis' lock, and who asks it then waits for ever.
+            // In the background: a removed leader closes itself under Ratis' lock, which can block a caller forever.
             running()
                     .map(RegistryMember::member)
                     .filter(RaftMember::leads)
@@ -120,25 +120,25 @@ final class RegistryGroup implements AutoCloseable {
         return links;
     }
 
-    /** Cuts a member from all others. */
+    /** Partitions a member from all others. */
     void isolate(String nodeId) {
         members.all().stream()
                 .filter(other -> !other.id().equals(nodeId))
                 .forEach(other -> links.cut(nodeId, other.id()));
     }
 
-    /** The members that run. */
+    /** Returns the running members. */
     Stream<RegistryMember> running() {
         return running.values().stream();
     }
 
-    /** A member that may be gone. */
+    /** Returns a member, or null if it is not running. */
     @Nullable
     RegistryMember find(String nodeId) {
         return running.get(nodeId);
     }
 
-    /** A member that runs. */
+    /** Returns a member that must be running. */
     RegistryMember member(String nodeId) {
         RegistryMember found = running.get(nodeId);
         if (found == null) {

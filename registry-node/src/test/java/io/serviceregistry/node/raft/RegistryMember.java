@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A real member with the write path and the read barrier of a node in front, and no door. Thread-safe. */
+/** A real Raft member with a node's write path and read barrier, but without protocol servers. Thread-safe. */
 final class RegistryMember implements AutoCloseable {
     private static final Duration ATTEMPT = Duration.ofMillis(500);
 
@@ -62,7 +62,7 @@ final class RegistryMember implements AutoCloseable {
         }
     }
 
-    /** A barrier of this node that sees the cluster through other eyes. */
+    /** Returns a read barrier for this node that uses the given consensus view and peers. */
     ReadBarrier barrier(ConsensusView consensus, Peers peers) {
         return new CoalescedReadBarrier(
                 consensus,
@@ -93,7 +93,7 @@ final class RegistryMember implements AutoCloseable {
         return readIndexes;
     }
 
-    /** A linearizable read. */
+    /** Performs a linearizable read. */
     CompletableFuture<CatalogView> read(Duration budget) {
         return barrier.await(budget);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A torn write is always recognized, and a flipped bit is never taken for one. */
+/** Tests that a torn write is always recognized, and that a flipped bit is never mistaken for one. */
 class SegmentTailTest {
     private static final int PADDING = 40_000;
 

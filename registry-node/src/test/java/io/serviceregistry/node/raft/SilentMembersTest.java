@@ -12,7 +12,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** Who is hung up on, and how often. */
+/** Tests which members are disconnected as unresponsive, and how often. */
 class SilentMembersTest {
     private static final RaftPeerId N2 = RaftPeerId.valueOf("n2");
     private static final Duration ROUND = Duration.ofMillis(900);

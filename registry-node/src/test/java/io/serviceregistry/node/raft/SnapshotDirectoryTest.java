@@ -46,7 +46,7 @@ class SnapshotDirectoryTest {
         assertThat(snapshots.file(TermIndex.valueOf(2, 1_000))).exists();
     }
 
-    /** Ratis takes an older snapshot, or none, because of such a file. */
+    /** Ratis' own class would use an older snapshot, or none, if the MD5 file is missing or damaged. */
     @Test
     void noFileBesideASnapshotDecidesWhichOneCounts() throws IOException {
         Snapshots.write(directory, 1, 10);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that stops at any step of an install finds its former snapshots, or the new ones, and no rests. */
+/** Tests that a crash at any step of a snapshot installation leaves either the old snapshots or the new one, and no stray files. */
 class SnapshotInstallTest {
     @TempDir
     Path root;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A transfer of five chunks to a follower that stands behind {@link ChunkOrder}. */
+/** Transfers five snapshot chunks to a fake follower that is protected by {@link ChunkOrder}. */
 class SnapshotTransferTest {
     private static final int CHUNKS = 5;
 
@@ -113,7 +113,7 @@ class SnapshotTransferTest {
                 .build();
     }
 
-    /** Fails a call in place of one reply, as a broken connection does. */
+    /** Fails the call instead of sending one reply, as a broken connection does. */
     private final class LostReply implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -147,7 +147,7 @@ class SnapshotTransferTest {
         @Override
         public StreamObserver<InstallSnapshotRequestProto> installSnapshot(
                 StreamObserver<InstallSnapshotReplyProto> replies) {
-            // As Ratis does, it takes a chunk even if it cannot reply.
+            // Like Ratis, the fake follower accepts a chunk even if it cannot reply.
             ((ServerCallStreamObserver<?>) replies).setOnCancelHandler(() -> {});
             return new StreamObserver<>() {
                 @Override

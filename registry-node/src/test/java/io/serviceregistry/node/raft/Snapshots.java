@@ -13,7 +13,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.MD5FileUtil;
 
-/** Snapshots of an empty registry at some place in the log. */
+/** Creates snapshots of an empty registry at a given log position. */
 final class Snapshots {
     static final String CLUSTER = "cluster-1";
 
@@ -25,14 +25,14 @@ final class Snapshots {
         return state.image();
     }
 
-    /** Writes one as a node does. */
+    /** Writes a snapshot file as a node does. */
     static Path write(Path directory, long term, long index) throws IOException {
         Path file = directory.resolve("snapshot." + term + '_' + index);
         SnapshotFile.write(file, image(term, index), CLUSTER);
         return file;
     }
 
-    /** Writes one as Ratis leaves it when the last chunk has arrived. */
+    /** Writes a snapshot and its MD5 file, as Ratis does when the last chunk has arrived. */
     static Path receive(Path directory, long term, long index) throws IOException {
         Files.createDirectories(directory);
         Path file = write(directory, term, index);

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Linearizable, against the three schedules that a read barrier is most easily wrong about, on real members. In each, a barrier
- * with the one mistake answers without the acknowledged write at the moment at which the real one waits; when the links are
- * mended the real one answers with it.
+ * Tests linearizability on real members in the three interleavings that a read barrier most easily gets wrong. In each, a barrier with the
+ * bug returns a stale view while the real barrier waits. After the partition heals, the real barrier returns a view with the acknowledged
+ * write.
  */
 @LongForm
 class StaleReadSchedulesClusterTest {
@@ -43,7 +43,7 @@ class StaleReadSchedulesClusterTest {
         group.close();
     }
 
-    /** The mistake: nobody is asked whether the term is still the present one. */
+    /** Simulated bug: the leader does not confirm with a quorum that its term is still current. */
     @Test
     void aLeaderThatWasDeposedDoesNotAnswer() {
         start();
@@ -62,7 +62,7 @@ class StaleReadSchedulesClusterTest {
         assertThat(done(read)).matches(view -> has(view, WRITE), "has what was acknowledged before it");
     }
 
-    /** The mistake: the node that reads counts the votes, by the configuration that it knows. */
+    /** Simulated bug: the reading follower counts the quorum itself, using its outdated configuration. */
     @Test
     void aFollowerThatMissedAChangeOfVotersDoesNotCountThem() {
         start("n2");
@@ -83,7 +83,7 @@ class StaleReadSchedulesClusterTest {
         CompletableFuture<CatalogView> counted = counting.await(LONG);
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(countingPeers.counted).isTrue());
-        // It hears of its former leader again, and catches up with that one's log.
+        // The follower reconnects to its former leader, and catches up with that leader's log.
         group.links().mendRaft("n1", "n2");
         assertThat(done(counted)).matches(view -> !has(view, WRITE), "stale");
         assertThat(read).isNotDone();
@@ -92,7 +92,7 @@ class StaleReadSchedulesClusterTest {
         assertThat(done(read)).matches(view -> has(view, WRITE), "has what was acknowledged before it");
     }
 
-    /** The mistake: a read joins a round that is under way. */
+    /** Simulated bug: a read joins a read index round that has already started. */
     @Test
     void aReadThatArrivesDuringARoundWaitsForTheNext() {
         start("n2");
@@ -114,7 +114,7 @@ class StaleReadSchedulesClusterTest {
         assertThat(done(second)).matches(view -> has(view, WRITE), "has what was acknowledged before it");
     }
 
-    /** Three voters run. */
+    /** Starts three voters, and waits until each serves reads. */
     private void start(String... patientFollowers) {
         group.startSlow(3, patientFollowers);
         await().atMost(LONG)
@@ -144,7 +144,7 @@ class StaleReadSchedulesClusterTest {
         return read.join();
     }
 
-    /** Others whose term is said to be the own one, without asking them. */
+    /** Fake peers that report this node's own term without contacting the other nodes. */
     private final class TrustingPeers extends InProcessPeers {
         private final RegistryMember self;
 
@@ -159,7 +159,7 @@ class StaleReadSchedulesClusterTest {
         }
     }
 
-    /** A leader that only says how far its log is committed; the voters this node knows are counted here. */
+    /** Fake peers that return the leader's commit index, and count the quorum locally among the voters in this node's configuration. */
     private final class CountingPeers extends InProcessPeers {
         private final RegistryMember self;
         private volatile boolean counted;
@@ -183,7 +183,7 @@ class StaleReadSchedulesClusterTest {
         }
     }
 
-    /** A leader whose first answer is late. */
+    /** Peers that delay the leader's first read index response. */
     private final class HeldAnswers extends InProcessPeers {
         private final AtomicReference<CompletableFuture<ReadIndexAnswer>> first = new AtomicReference<>();
         private final CompletableFuture<Void> released = new CompletableFuture<>();

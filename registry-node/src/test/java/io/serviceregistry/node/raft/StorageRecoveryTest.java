@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node does at its start with a log that Ratis wrote and that was damaged afterwards. */
+/** Tests the startup checks and repairs on a log that Ratis wrote and that was then damaged. */
 class StorageRecoveryTest {
     private static final long LAST = 7;
     private static final Mark ALL = new Mark(1, LAST);
@@ -76,7 +76,7 @@ class StorageRecoveryTest {
         assertThat(RaftLogs.lastIndex(group)).isEqualTo(LAST);
     }
 
-    /** The law behind the fence: no candidate with less than the former log is acceptable afterwards. */
+    /** The invariant of the voting fence: after damage, the node never votes for a candidate whose log is behind its former log. */
     @Test
     void afterAnyFlippedBitOrTruncationTheLogIsCompleteOrItsFormerEndIsNotUnderestimated() throws IOException {
         for (Segment segment : segments) {
@@ -116,7 +116,7 @@ class StorageRecoveryTest {
                 assertThat(after.problems()).isEmpty();
                 assertThat(isFenced || after.end().getIndex() == LAST).isTrue();
                 for (Segment segment : LogSegments.in(group.resolve("current"))) {
-                    LogSegments.read(segment, RaftLogs.LARGEST_ENTRY, entry -> {}); // with the reader of Ratis
+                    LogSegments.read(segment, RaftLogs.LARGEST_ENTRY, entry -> {}); // uses Ratis' own reader
                 }
                 assertThat(recover(3).fence().isActive())
                         .as("after another start")

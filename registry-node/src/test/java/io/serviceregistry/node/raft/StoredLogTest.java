@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is exported of a stopped member's files. */
+/** Tests the export of a stopped member's log. */
 class StoredLogTest {
     private static final String CLUSTER = "test";
     private static final int ENTRIES = 12;
@@ -51,7 +51,7 @@ class StoredLogTest {
 
     @Test
     void aWholeLogIsAllThatThereEverWas() throws IOException {
-        snapshotAt(3); // and is not needed
+        snapshotAt(3); // not needed for the export
         Map<String, Long> before = files();
         InputStream exported = export();
         ExportHeader header = ExportHeader.parseDelimitedFrom(exported);
@@ -66,7 +66,7 @@ class StoredLogTest {
         long first = purge();
         snapshotAt(first + 3);
         snapshotAt(first);
-        snapshotAt(first - 2); // does not lead to the first entry
+        snapshotAt(first - 2); // leaves a gap before the first entry
         InputStream exported = export();
         assertThat(ExportHeader.parseDelimitedFrom(exported).getHasState()).isTrue();
         SnapshotRecord record = SnapshotRecord.parseDelimitedFrom(exported);
@@ -93,7 +93,7 @@ class StoredLogTest {
         assertThatThrownBy(this::export).hasMessageContaining("a file is missing");
     }
 
-    /** Takes the first files away; the index of the first entry that is left. */
+    /** Deletes the first two segments, and returns the index of the first remaining entry. */
     private long purge() throws IOException {
         List<Path> files = RaftLogs.files(current);
         Files.delete(files.get(0));

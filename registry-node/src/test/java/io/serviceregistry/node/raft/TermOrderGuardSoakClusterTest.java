@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Deadlocks that the guard could bring: writers without a pause, and every few hundred milliseconds another leader, by order or
- * because the present one's messages are late, its followers call an election, and the messages arrive in the next term. After each,
- * writes go on; in the end every member knows every acknowledged write. Longer with {@code -Dsoak.seconds=600}.
+ * Searches for deadlocks caused by {@link TermOrderGuard}. Under continuous writes, the leader changes every few hundred milliseconds, by
+ * transfer or because its messages are delayed into the next term. Writes must continue after each change, and every member must finally
+ * have every acknowledged write. Run it longer with {@code -Dsoak.seconds=600}.
  */
 @LongForm
 @Tag("soak")
@@ -108,12 +108,12 @@ class TermOrderGuardSoakClusterTest {
         leaders().forEach(leader -> leader.handOver(target, Duration.ofSeconds(1)));
     }
 
-    /** What the leader sends is late by up to two election timeouts, and then arrives. */
+    /** Delays the leader's messages by up to two election timeouts. */
     private void delayTheLeader(SplittableRandom random) {
         leaders()
                 .map(leader -> leader.consensus().nodeId())
                 .forEach(id -> wires.forEach(wire -> wire.hold(entriesFrom(id).or(heartbeatsFrom(id)))));
-        // The length of a fault, not a wait for something.
+        // This sleep is the duration of the injected fault, not a wait for a condition.
         await().pollDelay(Duration.ofMillis(random.nextInt(200, 2_000))).until(() -> true);
         wires.forEach(HeldMessages::releaseAll);
     }
@@ -153,7 +153,7 @@ class TermOrderGuardSoakClusterTest {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // Not proposed or indeterminate: no promise was given.
+            // The write was not proposed or is indeterminate, so it need not survive.
         }
     }
 }

@@ -42,7 +42,7 @@ public final class ThrottledLink implements AutoCloseable {
         return new ThrottledLink(target, Integer.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** Returns how many connections it has accepted. */
+    /** Returns the number of accepted connections. */
     public int connections() {
         return sockets.size();
     }
@@ -63,7 +63,7 @@ public final class ThrottledLink implements AutoCloseable {
                 sockets.add(caller);
                 threads.execute(() -> relay(caller, bytesPerConnection));
             } catch (IOException e) {
-                return; // closed
+                return; // the listener was closed
             }
         }
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/** AckedMeansDurable when a leader repeats or replaces entries while the follower's disk is busy. The leader is played. */
+/** Tests AckedMeansDurable when a fake leader retransmits or replaces entries while the follower's disk is busy. */
 class UnforcedEntriesClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final Duration NEVER = Duration.ofHours(1);
@@ -36,7 +36,7 @@ class UnforcedEntriesClusterTest {
     private final Pause diskAgain = new Pause();
     private final LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
 
-    /** The writer of the log says so right before it forces the file. */
+    /** Pauses Ratis' log writer at the message that it logs right before each fsync. */
     private final TurboFilter beforeForce = new TurboFilter() {
         @Override
         public FilterReply decide(
@@ -121,7 +121,7 @@ class UnforcedEntriesClusterTest {
                 .untilAsserted(
                         () -> assertThat(follower.node().division().getRaftLog().getLastEntryTermIndex())
                                 .isEqualTo(TermIndex.valueOf(term, index)));
-        order.inOrder(() -> {}); // the writer has been given it, too
+        order.inOrder(() -> {}); // waits until the entry is also queued for the log writer
         return answer;
     }
 
@@ -132,7 +132,7 @@ class UnforcedEntriesClusterTest {
         return answer;
     }
 
-    /** One entry. The first of all is of the first term, and none is ever committed. */
+    /** Sends one entry, and returns the acknowledged match index. Entry 0 has term 1, and no entry is ever committed. */
     private CompletableFuture<Long> send(long term, long index) {
         AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
                 .setLeaderTerm(term)

@@ -13,7 +13,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ratis would try for ever to send entries that it cannot read. */
+/** Tests that a leader exits if it cannot read entries for a follower. Ratis alone would retry forever. */
 class UnreadableLogClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofMillis(200);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Against Ratis' own storage, which it is installed in. */
+/** Tests the file of term and vote installed in a real Ratis storage. */
 class VoteFileTest {
     private static final RaftPeerId SELF = RaftPeerId.valueOf("n1");
     private static final RaftStorageMetadata VOTE = RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("n2"));
@@ -81,10 +81,10 @@ class VoteFileTest {
         assertThat(votes.begun()).isEqualTo(1);
     }
 
-    /** Ratis brings them without a lock: one may have waited while another was given. */
+    /** Ratis persists votes without a lock, so a delayed vote can arrive after a newer one. */
     @Test
     void takesNoVoteBack() throws IOException {
-        votes.persist(RaftStorageMetadata.valueOf(7, null)); // it has heard of the term before it votes
+        votes.persist(RaftStorageMetadata.valueOf(7, null)); // the node learns the term before it votes
         votes.persist(VOTE);
 
         votes.persist(RaftStorageMetadata.valueOf(6, SELF));
@@ -103,7 +103,7 @@ class VoteFileTest {
         votes.persist(RaftStorageMetadata.valueOf(8, SELF));
         assertThat(votes.stoodFor()).isEqualTo(8);
 
-        stands = false; // it has heard of a leader meanwhile
+        stands = false; // the node has found a leader meanwhile
         votes.persist(RaftStorageMetadata.valueOf(9, SELF));
         assertThat(votes.stoodFor()).isEqualTo(8);
         assertThat(votes.getMetadata().getTerm()).isEqualTo(9);
@@ -126,7 +126,7 @@ class VoteFileTest {
         assertThat(votes.written()).isLessThan(votes.begun());
     }
 
-    /** Ratis interrupts threads that are to end; an interrupt closes the file under them. */
+    /** Ratis interrupts threads to stop them, and an interrupt closes their file channel. */
     @Test
     void anInterruptIsNotAFailureOfTheDisk() throws IOException {
         Thread.currentThread().interrupt();

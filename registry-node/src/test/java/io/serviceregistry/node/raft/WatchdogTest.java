@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who is ended, after how many looks, and above all who is not. */
+/** Tests when the watchdog stops a node and, above all, when it does not. */
 class WatchdogTest {
     private static final int HOURS_OF_LOOKS = 20_000;
 
@@ -84,7 +84,7 @@ class WatchdogTest {
 
     @Test
     void aNodeCutOffFromItsRaftPeersAloneWaitsToo() {
-        // They answer over another port; its log may be the newest, and it has a term.
+        // The other nodes respond on the peer port. This node has a term, and its log may be the newest.
         assertThat(looks(HOURS_OF_LOOKS, candidate(3), true)).containsOnly(Verdict.FINE);
     }
 
