@@ -318,7 +318,7 @@ class SnapshotsUnderFireClusterTest {
     }
 
     private int installs(String id) {
-        return nodes.log(id).split("Installed a snapshot of another node", -1).length - 1;
+        return nodes.log(id).split("Installed a snapshot from the leader", -1).length - 1;
     }
 
     private static long size(Path file) {

@@ -77,7 +77,7 @@ final class AppendStream {
             field.setAccessible(true);
             return field;
         } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("this version of Ratis keeps the appender's stream elsewhere", e);
+            throw new IllegalStateException("unsupported Ratis version: the appender's stream field was not found", e);
         }
     }
 }

@@ -234,12 +234,12 @@ final class BackgroundSnapshots {
                 SnapshotFile.verify(file);
             } catch (NoSuchFileException e) {
                 if (!suspended && SnapshotDirectory.index(file) == durableIndex.get()) {
-                    faults.onDiskFailure("a snapshot is missing that another node needs", e);
+                    faults.onDiskFailure("a snapshot that another node needs is missing", e);
                 } else {
-                    LOG.debug("A newer snapshot has taken the place of {}", file);
+                    LOG.debug("Skipped verifying {}: a newer snapshot has replaced it", file);
                 }
             } catch (IOException | RuntimeException e) {
-                faults.onDiskFailure("a snapshot is damaged that another node needs", e);
+                faults.onDiskFailure("a snapshot that another node needs is damaged", e);
             }
         });
     }

@@ -54,7 +54,7 @@ final class LogSegments {
         }
         Segment closed = new Segment(file, numberIn(file, name.group(2)), numberIn(file, name.group(3)), false);
         if (closed.last() < closed.first()) {
-            throw new DamagedLogException(file + " has a name that no node gives: it ends before it begins");
+            throw new DamagedLogException(file + " has an invalid name: the last index is below the first");
         }
         return closed;
     }
@@ -64,7 +64,7 @@ final class LogSegments {
         try {
             return Long.parseLong(digits);
         } catch (NumberFormatException e) {
-            throw new DamagedLogException(file + " has a name that no node gives: a number is too large", e);
+            throw new DamagedLogException(file + " has an invalid name: a number is too large", e);
         }
     }
 
@@ -122,7 +122,7 @@ final class LogSegments {
             throw e; // thrown by the consumer, never by Ratis
         } catch (IOException | RuntimeException e) {
             throw new DamagedLogException(
-                    segment.file() + " is damaged behind entry " + (next[0] - 1) + ": " + e.getMessage(), e);
+                    segment.file() + " is damaged after entry " + (next[0] - 1) + ": " + e.getMessage(), e);
         }
         long last = next[0] - 1;
         if (!segment.open() && last != segment.last()) {

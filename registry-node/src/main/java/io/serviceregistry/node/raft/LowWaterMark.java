@@ -68,7 +68,7 @@ final class LowWaterMark {
         Mark mark = Stream.concat(first.stream(), second.stream())
                 .max(Comparator.naturalOrder())
                 .orElseThrow(
-                        () -> new DamagedLogException(file + " is damaged: how much the log must hold cannot be told"));
+                        () -> new DamagedLogException(file + " is damaged: the minimum length of the log is unknown"));
         return new LowWaterMark(file, mark, first.filter(mark::equals).isPresent() ? 1 : 0);
     }
 

@@ -75,7 +75,7 @@ final class MemberResolver extends NameResolver {
         if (now.isEmpty()) {
             followed = null;
             underWay = null;
-            tell(StatusOr.fromStatus(unavailable("nobody knows where " + memberId + " is")));
+            tell(StatusOr.fromStatus(unavailable("the address of " + memberId + " is unknown")));
         } else if (!now.get().equals(followed)) {
             followed = now.get();
             begin(now.get());

@@ -97,7 +97,7 @@ final class NamedMembers implements GrpcServices {
         boolean interrupted = Thread.interrupted();
         Thread.currentThread().interrupt();
         try {
-            ratis.handleException(member, new TimeoutIOException(member + " is silent"), true);
+            ratis.handleException(member, new TimeoutIOException(member + " is unresponsive"), true);
         } finally {
             if (!interrupted) {
                 var unused = Thread.interrupted();
@@ -164,10 +164,10 @@ final class NamedMembers implements GrpcServices {
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         if (isFenced.getAsBoolean()) {
-            throw new IOException("a node asks for no votes while it is repairing its log");
+            throw new IOException("vote request not sent: this node is repairing its log");
         }
         if (!rounds.allow(request)) {
-            throw new IOException("no votes are asked for twice without a pre-vote");
+            throw new IOException("vote request not sent: another round requires a pre-vote");
         }
         RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
         silent.asked(voter);
@@ -205,7 +205,7 @@ final class NamedMembers implements GrpcServices {
             return ratis.startLeaderElection(request);
         } catch (IOException | RuntimeException e) {
             LOG.info(
-                    "{} cannot be told to lead: {}",
+                    "Failed to transfer leadership to {}: {}",
                     request.getServerRequest().getReplyId().toStringUtf8(),
                     e.toString());
             return StartLeaderElectionReplyProto.getDefaultInstance(); // "success" defaults to false

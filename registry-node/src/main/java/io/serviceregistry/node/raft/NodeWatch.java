@@ -86,19 +86,18 @@ public final class NodeWatch implements Runnable {
             case CLOSED ->
                 faults.onFault(
                         FaultKind.RAFT_CLOSED,
-                        "Ratis has closed this node's Raft member by itself (an earlier error in the log may say why; on"
+                        "Ratis has closed this node's Raft member by itself (see earlier errors in the log; on"
                                 + " a first start, check that cluster.members is the same on all nodes)",
                         null);
             case NOT_READY ->
                 faults.onFault(
                         FaultKind.NOT_LEADING,
-                        "this node leads term " + member.term() + ", does not become ready, and stepping down did not"
-                                + " help (started again, it leaves leading to others)",
+                        "this node leads term " + member.term() + ", does not become ready, and stepping down did not" + " help (a restart lets another node become the leader)",
                         null);
             case LEFT_OUT ->
                 faults.onFault(
                         FaultKind.NOT_LEADING,
-                        "this node's Raft member takes no part, although a majority of the nodes answers (check that"
+                        "this node has not joined the Raft group, although a majority is reachable (check that"
                                 + " cluster.members is the same on all nodes, and that their raft addresses can be"
                                 + " reached from each other)",
                         null);
@@ -106,10 +105,10 @@ public final class NodeWatch implements Runnable {
     }
 
     private void stepDown(MemberCondition member) {
-        LOG.warn("This node leads term {} and does not become ready: it steps down", member.term());
+        LOG.warn("Stepping down: this node is the leader of term {} but does not become ready", member.term());
         var unused = raft.stepDown(STEP_DOWN_WITHIN).whenComplete((done, failure) -> {
             if (failure != null) {
-                LOG.warn("Stepping down did not work out: {}", failure.toString());
+                LOG.warn("Failed to step down: {}", failure.toString());
             }
         });
     }

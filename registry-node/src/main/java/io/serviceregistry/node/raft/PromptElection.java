@@ -154,7 +154,7 @@ final class PromptElection {
         if (round == null) {
             return;
         }
-        LOG.info("The leader {} has been silent for {} ms", leader, sinceHeard.toMillis());
+        LOG.info("Starting a pre-vote: no heartbeat from leader {} for {} ms", leader, sinceHeard.toMillis());
         AtomicInteger granted = new AtomicInteger(1); // this node's own vote
         AtomicBoolean called = new AtomicBoolean();
         for (RaftPeerId voter : round.others()) {
@@ -176,7 +176,7 @@ final class PromptElection {
                     && reply.getTerm() <= round.term()
                     && reply.getLastEntry().getTerm() > 0;
         } catch (IOException | StatusRuntimeException e) {
-            LOG.debug("No pre-vote of {}", voter, e);
+            LOG.debug("Pre-vote request to {} failed", voter, e);
             return false;
         }
     }
@@ -189,7 +189,7 @@ final class PromptElection {
                     server.startLeaderElection(round.start());
                 }
             } catch (IOException e) {
-                LOG.info("An election was not called: {}", e.getMessage());
+                LOG.info("Failed to start an election: {}", e.getMessage());
             }
         });
     }

@@ -42,7 +42,7 @@ final class RatisReplicator implements Replicator {
     RatisReplicator(RaftServer.Division division) {
         this.division = division;
         if (!(division instanceof RaftClientAsynchronousProtocol asynchronous)) {
-            throw new IllegalStateException("this version of Ratis takes no entries within the process");
+            throw new IllegalStateException("unsupported Ratis version: entries cannot be submitted in-process");
         }
         this.protocol = asynchronous;
     }

@@ -72,7 +72,7 @@ final class RatisRequests {
                 : LeaderElectionManagementRequest.newResume(asker, server.getId(), group, call);
         return ask(() -> server.leaderElectionManagementAsync(request)).thenAccept(reply -> {
             if (!reply.isSuccess()) {
-                throw new IllegalStateException("elections were not paused or resumed: " + reply.getException());
+                throw new IllegalStateException("failed to pause or resume elections: " + reply.getException());
             }
         });
     }
@@ -122,9 +122,9 @@ final class RatisRequests {
         }
         if (why instanceof TransferLeadershipException
                 && REFUSED_HAND_OVER.matcher(why.getMessage()).find()) {
-            return new MembershipRefusedException("leadership stays where it is: " + why.getMessage());
+            return new MembershipRefusedException("the leadership transfer was rejected: " + why.getMessage());
         }
-        return new IndeterminateOutcomeException("leadership has not moved yet: " + why.getMessage());
+        return new IndeterminateOutcomeException("the leadership transfer has not completed yet: " + why.getMessage());
     }
 
     private static RuntimeException notChanged(Throwable why) {
@@ -132,12 +132,12 @@ final class RatisRequests {
             return notLeader();
         }
         if (why instanceof ReconfigurationInProgressException) {
-            return new MembershipRefusedException("another change of the members is under way");
+            return new MembershipRefusedException("another membership change is in progress");
         }
         if (why instanceof SetConfigurationException) {
-            return new MembershipRefusedException("the members have changed since they were looked at");
+            return new MembershipRefusedException("the membership has changed since it was read");
         }
-        return new IndeterminateOutcomeException("the members are not changed yet: " + why.getMessage());
+        return new IndeterminateOutcomeException("the membership change has not completed yet: " + why.getMessage());
     }
 
     /**

@@ -61,13 +61,13 @@ final class RatisSafety {
                         RaftServerConfigKeys.STORAGE_DIR_KEY,
                         RaftServerConfigKeys::storageDir,
                         List.of(storage),
-                        "the node's own directory and no other: the default is one that systems clean up"),
+                        "only the node's own directory, as the default is a temporary one"),
                 is(Log.USE_MEMORY_KEY, Log::useMemory, false, "a log on the disk"),
                 is(
                         Log.UNSAFE_FLUSH_ENABLED_KEY,
                         Log::unsafeFlushEnabled,
                         false,
-                        "an entry counts when it is on the disk"),
+                        "entries must be fsynced before they are acknowledged"),
                 is(
                         Log.ASYNC_FLUSH_ENABLED_KEY,
                         Log::asyncFlushEnabled,
@@ -77,7 +77,7 @@ final class RatisSafety {
                         Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY,
                         Log::appendEntriesComposeEnabled,
                         false,
-                        "a follower could say yes to an entry of another term"),
+                        "a follower could acknowledge an entry of another term"),
                 is(
                         Log.CORRUPTION_POLICY_KEY,
                         Log::corruptionPolicy,
@@ -87,13 +87,13 @@ final class RatisSafety {
                         Log.LOG_METADATA_ENABLED_KEY,
                         Log::logMetadataEnabled,
                         false,
-                        "no entries in the log that are none of ours"),
+                        "Ratis must not add metadata entries to the log"),
                 // Reads must not be stale.
                 is(
                         Read.OPTION_KEY,
                         Read::option,
                         Read.Option.DEFAULT,
-                        "Ratis' own read index answers stale after a pause"),
+                        "Ratis' own read index serves stale reads after a pause"),
                 is(
                         Read.LEADER_LEASE_ENABLED_KEY,
                         Read::leaderLeaseEnabled,
@@ -116,7 +116,7 @@ final class RatisSafety {
                         LeaderElection.PRE_VOTE_KEY,
                         LeaderElection::preVote,
                         true,
-                        "a node that was away must not depose a leader"),
+                        "a rejoining node must not depose a leader"),
                 is(
                         LeaderElection.MEMBER_MAJORITY_ADD_KEY,
                         LeaderElection::memberMajorityAdd,
@@ -132,7 +132,7 @@ final class RatisSafety {
                         RaftConfigKeys.Rpc.TYPE_KEY,
                         RatisSafety::rpcType,
                         NodeRpc.class.getName(),
-                        "the guards of the port are made for gRPC"),
+                        "the interceptors of the Raft port require gRPC"),
                 // Snapshots and log purging.
                 is(
                         Snapshot.AUTO_TRIGGER_ENABLED_KEY,
@@ -143,7 +143,7 @@ final class RatisSafety {
                         Snapshot.TRIGGER_WHEN_STOP_ENABLED_KEY,
                         Snapshot::triggerWhenStopEnabled,
                         false,
-                        "a leader can stall on a log that was cut at a stop"),
+                        "a leader can stall on a log that was purged at shutdown"),
                 is(
                         Snapshot.TRIGGER_WHEN_REMOVE_ENABLED_KEY,
                         Snapshot::triggerWhenRemoveEnabled,
@@ -153,17 +153,17 @@ final class RatisSafety {
                         Snapshot.RETENTION_FILE_NUM_KEY,
                         Snapshot::retentionFileNum,
                         2,
-                        "one may be on its way to a follower"),
+                        "a snapshot may be in transfer to a follower"),
                 is(
                         Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY,
                         Log.Appender::installSnapshotEnabled,
                         true,
-                        "a follower that only is told of a snapshot asks for ever"),
+                        "a follower that is only notified of a snapshot never catches up"),
                 atLeast(
                         Log.PURGE_PRESERVATION_LOG_NUM_KEY,
                         Log::purgePreservationLogNum,
                         Math.max(1, settings.preservedEntries()),
-                        "followers that were away shortly catch up from the log"),
+                        "followers must catch up from the log after a short outage"),
                 // Replication limits. The largest entry must fit every buffer: one that is too large for the appender
                 // deposes the leader.
                 new Rule(
@@ -212,7 +212,7 @@ final class RatisSafety {
                 key,
                 size::apply,
                 properties -> size.apply(properties).getSize() >= least,
-                ">= " + least + ": the largest entry must pass");
+                ">= " + least + ": the largest entry must fit");
     }
 
     private static boolean pausesForEver(RaftProperties properties) {

@@ -130,11 +130,11 @@ final class RatisStateMachine extends BaseStateMachine {
         try {
             if (getLifeCycleState() != LifeCycle.State.RUNNING) {
                 ours.refuse();
-                throw new IOException("the last one is still being loaded");
+                throw new IOException("the previous snapshot is still being loaded");
             }
             ours.admit();
         } catch (IOException e) {
-            LOG.warn("Does not install a snapshot: {}", e.getMessage());
+            LOG.warn("Rejected a snapshot from the leader: {}", e.getMessage());
             throw new UncheckedIOException(e);
         }
         snapshots.suspend();
@@ -157,7 +157,7 @@ final class RatisStateMachine extends BaseStateMachine {
             faults.onDiskFailure("an installed snapshot cannot be read", e);
             throw e;
         }
-        LOG.info("Installed a snapshot of another node: the state is that of entry {}", snapshots.durableIndex());
+        LOG.info("Installed a snapshot from the leader at index {}", snapshots.durableIndex());
         getLifeCycle().startAndTransition(() -> {}, IOException.class);
     }
 
@@ -193,7 +193,7 @@ final class RatisStateMachine extends BaseStateMachine {
         }
         // Entries are only proposed in-process, so this request came from an external Ratis client.
         TransactionContext refused = builder.build();
-        refused.setException(new StateMachineException("entries are taken from the node itself only"));
+        refused.setException(new StateMachineException("only the node itself may submit entries"));
         return refused;
     }
 
@@ -300,7 +300,7 @@ final class RatisStateMachine extends BaseStateMachine {
         if (own != null && ours != null && ours.stoodFor() != own.getInfo().getCurrentTerm()) {
             faults.onFault(
                     FaultKind.BROKEN_INVARIANT,
-                    "made the leader of term " + own.getInfo().getCurrentTerm() + ", stood in " + ours.stoodFor(),
+                    "became the leader of term " + own.getInfo().getCurrentTerm() + ", but was last a candidate in term " + ours.stoodFor(),
                     null);
         }
     }

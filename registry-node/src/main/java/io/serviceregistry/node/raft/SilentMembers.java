@@ -82,7 +82,7 @@ final class SilentMembers {
                 voter,
                 failingNanos,
                 patienceWithVotersNanos,
-                () -> "requests for its vote fail with " + status.getCode() + ": " + status.getDescription());
+                () -> "vote requests fail with " + status.getCode() + ": " + status.getDescription());
     }
 
     /** Records that a vote request timed out or was cancelled. An election round times out long before its requests do, and retries. */
@@ -108,7 +108,7 @@ final class SilentMembers {
                 member,
                 silentNanos,
                 patienceNanos,
-                () -> "silent for " + Duration.ofNanos(silentNanos).toMillis() + " ms");
+                () -> "no response for " + Duration.ofNanos(silentNanos).toMillis() + " ms");
     }
 
     private void hangUpAfter(RaftPeerId member, long silentNanos, long patienceNanos, Supplier<String> reason) {
@@ -118,7 +118,7 @@ final class SilentMembers {
             hungUpNanos.put(member, now);
             boolean answeredSince = before == null || now - before > silentNanos;
             if (answeredSince) { // log only once while a member is down
-                LOG.info("Hung up on {}: {}", member, reason.get());
+                LOG.info("Closed the Raft connections to {}: {}", member, reason.get());
             }
             hangUp.accept(member);
         }

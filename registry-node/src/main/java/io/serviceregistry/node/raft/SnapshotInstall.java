@@ -109,7 +109,7 @@ final class SnapshotInstall {
                 }
             }
         } catch (IOException e) {
-            LOG.info("Keeps what has arrived of another node's snapshot, for now: {}", e.toString());
+            LOG.info("Failed to delete a partially received snapshot, will retry later: {}", e.toString());
         }
     }
 
@@ -121,7 +121,7 @@ final class SnapshotInstall {
             SnapshotFile.verify(file);
         } catch (IOException | RuntimeException e) {
             FileUtils.deleteFully(arrived);
-            throw new IOException("a snapshot from another node is not taken: " + e.getMessage(), e);
+            throw new IOException("failed to verify a received snapshot: " + e.getMessage(), e);
         }
     }
 

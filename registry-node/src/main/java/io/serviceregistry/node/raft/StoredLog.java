@@ -45,7 +45,7 @@ public final class StoredLog {
         long first = segments.isEmpty() ? newest + 1 : segments.get(0).first();
         Optional<Path> state = stateBefore(first, states);
         if (state.isEmpty() && first != 0) {
-            throw new DamagedLogException(current + " begins at " + first + ", and no snapshot leads there");
+            throw new DamagedLogException(current + " starts at index " + first + ", and no snapshot covers the earlier entries");
         }
         to.begin(clusterId, nodeId, state.isPresent() ? Optional.of(read(state.get())) : Optional.empty());
         long after = state.map(SnapshotDirectory::index).orElse(-1L);

@@ -77,7 +77,7 @@ final class VoteFile implements RaftStorageMetadataFile {
         votes.write(found);
         votes.replaceThatOf(storage);
         if (storage.getMetadataFile() != votes) {
-            throw new IllegalStateException("this version of Ratis does not use our file of term and vote");
+            throw new IllegalStateException("unsupported Ratis version: the term and vote file was not replaced");
         }
         return votes;
     }
@@ -89,7 +89,7 @@ final class VoteFile implements RaftStorageMetadataFile {
             Object holder = field(storage, "metaFile");
             ((AtomicReference<Object>) field(holder, "ref")).set(this);
         } catch (ReflectiveOperationException | ClassCastException e) {
-            throw new IllegalStateException("this version of Ratis keeps its file of term and vote elsewhere", e);
+            throw new IllegalStateException("unsupported Ratis version: the metadata file field was not found", e);
         }
     }
 

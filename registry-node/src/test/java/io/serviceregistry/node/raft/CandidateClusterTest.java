@@ -147,7 +147,7 @@ class CandidateClusterTest {
 
         division.getStateMachine().event().notifyLeaderChanged(division.getMemberId(), division.getId());
 
-        assertThat(member.faults()).singleElement().asString().contains("made the leader of term 0");
+        assertThat(member.faults()).singleElement().asString().contains("became the leader of term 0");
     }
 
     private void start(Duration followersTimeout, List<ServerInterceptor> follower) {

@@ -76,10 +76,10 @@ class RatisRequestsClusterTest {
                                 present,
                                 List.of(members.all().get(0), members.all().get(2))))
                 .isInstanceOf(MembershipRefusedException.class)
-                .hasMessage("another change of the members is under way");
+                .hasMessage("another membership change is in progress");
         assertFailure(n1.handOver("n2", PATIENCE))
                 .isInstanceOf(MembershipRefusedException.class)
-                .hasMessageStartingWith("leadership stays where it is: ");
+                .hasMessageStartingWith("the leadership transfer was rejected: ");
         assertThat(n2Joins).isNotDone();
     }
 
@@ -90,7 +90,7 @@ class RatisRequestsClusterTest {
         n1.lead();
         assertFailure(n1.node().changeVoters(members.all().subList(0, 2), members.all()))
                 .isInstanceOf(MembershipRefusedException.class)
-                .hasMessage("the members have changed since they were looked at");
+                .hasMessage("the membership has changed since it was read");
     }
 
     @Test

@@ -84,7 +84,7 @@ class SnapshotInstallTest {
             assertThatThrownBy(() -> install.admit())
                     .as("bit %s", bit)
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("a snapshot from another node is not taken");
+                    .hasMessageContaining("failed to verify a received snapshot");
             assertThat(received).isEmptyDirectory();
         }
         assertThat(snapshots.toFile().list()).containsExactly("snapshot.1_10");

@@ -82,7 +82,7 @@ class StoredLogTest {
         long first = purge();
         assertThatThrownBy(this::export)
                 .isInstanceOf(DamagedLogException.class)
-                .hasMessageContaining("begins at " + first);
+                .hasMessageContaining("starts at index " + first);
         snapshotAt(first - 2);
         assertThatThrownBy(this::export).isInstanceOf(DamagedLogException.class);
     }
