@@ -30,8 +30,7 @@ final class RatisDisk implements NodeDisk {
     @Override
     public DiskProgress progress() {
         RaftLog log = division.getRaftLog();
-        // May block while another thread holds the log's lock and waits for space in the writer's queue. Read before
-        // the flush index, so that an entry appended in between does not appear to be stalled.
+        // Read before the flush index, so that an entry appended in between does not appear to be stalled.
         TermIndex last = log.getLastEntryTermIndex();
         long flushed = log.getFlushIndex();
         VoteFile votes = stateMachine.votes();
