@@ -96,8 +96,8 @@ class CatchUpAppender extends GrpcLogAppender {
             if (isStored
                     && isRunning()
                     && !Thread.currentThread().isInterrupted()
-                    && getServer().getStateMachine() instanceof RatisStateMachine stateMachine) {
-                stateMachine.logUnreadable(e);
+                    && getServer().getStateMachine() instanceof LogReadFailureListener listener) {
+                listener.logUnreadable(e);
             }
             throw e;
         }

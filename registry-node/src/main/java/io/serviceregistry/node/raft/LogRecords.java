@@ -7,10 +7,14 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
+import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the records of a Ratis log segment: the entry's length as a varint, the entry, and a CRC-32C of both. */
 final class LogRecords {
+    /** Upper bound of the size of a log entry, which is also the size of Ratis' read buffer. */
+    static final SizeInBytes LARGEST_ENTRY = SizeInBytes.valueOf("4MB");
+
     static final int CHECKSUM_BYTES = Integer.BYTES;
 
     /** Maximum size of a record's varint length prefix, enough for the largest entry. */
@@ -28,7 +32,7 @@ final class LogRecords {
             int next = start + i < bytes.length ? bytes[start + i] : 0;
             length |= (next & 0x7F) << (7 * i);
             if (next >= 0) {
-                return length > RatisProperties.LARGEST_ENTRY.getSize() ? -1 : i + 1 + length + CHECKSUM_BYTES;
+                return length > LARGEST_ENTRY.getSize() ? -1 : i + 1 + length + CHECKSUM_BYTES;
             }
         }
         return -1;

@@ -58,12 +58,12 @@ public final class LogSalvage {
      * @throws UnknownCommandException if a newer version wrote the log
      */
     public static Result of(Path storageDir, String clusterId) throws IOException {
-        Path group = storageDir.resolve(RatisNode.groupUuid(clusterId).toString());
+        Path group = storageDir.resolve(RaftPaths.groupUuid(clusterId).toString());
         if (!Files.isDirectory(group)) {
             throw new DamagedLogException("it has no log of cluster " + clusterId);
         }
         LogSalvage salvage = new LogSalvage();
-        salvage.readMark(RatisNode.lowWaterFile(storageDir));
+        salvage.readMark(RaftPaths.lowWaterFile(storageDir));
         AcknowledgedMark.read(AcknowledgedMark.file(storageDir))
                 .ifPresent(mark -> salvage.lastSeenIndex = mark.index());
         salvage.loadSnapshot(group, clusterId);

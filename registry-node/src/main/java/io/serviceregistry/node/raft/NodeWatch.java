@@ -92,7 +92,8 @@ public final class NodeWatch implements Runnable {
             case NOT_READY ->
                 faults.onFault(
                         FaultKind.NOT_LEADING,
-                        "this node leads term " + member.term() + ", does not become ready, and stepping down did not" + " help (a restart lets another node become the leader)",
+                        "this node leads term " + member.term() + ", does not become ready, and stepping down did not"
+                                + " help (a restart lets another node become the leader)",
                         null);
             case LEFT_OUT ->
                 faults.onFault(

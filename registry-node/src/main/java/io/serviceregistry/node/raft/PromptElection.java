@@ -71,7 +71,8 @@ final class PromptElection {
     PromptElection(
             RaftServer server,
             RaftServer.Division division,
-            RaftSettings settings,
+            Duration timeoutMin,
+            Duration timeoutMax,
             TermOrderGuard order,
             Clock clock,
             RandomGenerator random,
@@ -79,9 +80,9 @@ final class PromptElection {
         this.server = server;
         this.division = division;
         this.order = order;
-        this.leastSilence = settings.electionTimeoutMin();
+        this.leastSilence = timeoutMin;
         this.mayStand = mayStand;
-        this.silence = new LeaderSilence(clock, random, settings.electionTimeoutMin(), settings.electionTimeoutMax());
+        this.silence = new LeaderSilence(clock, random, timeoutMin, timeoutMax);
     }
 
     private static ThreadFactory threads() {

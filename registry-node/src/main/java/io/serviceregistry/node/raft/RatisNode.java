@@ -8,8 +8,6 @@ import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.StoredEntries;
 import io.serviceregistry.node.storage.Repairs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -119,7 +116,7 @@ public final class RatisNode implements Electorate {
         this.fence = recovered.fence();
         this.repairs = recovered.repairs();
         TermOrderGuard order = TermOrderGuard.among(interceptors);
-        RaftGroupId groupId = RaftGroupId.valueOf(groupUuid(settings.clusterId()));
+        RaftGroupId groupId = RaftGroupId.valueOf(RaftPaths.groupUuid(settings.clusterId()));
         RatisStateMachine stateMachine =
                 new RatisStateMachine(settings.clusterId(), surroundings, snapshots, recovered, reading, order);
         this.names = new MemberNames(surroundings.movedTo());
@@ -157,7 +154,8 @@ public final class RatisNode implements Electorate {
         this.election = new PromptElection(
                 server,
                 division,
-                settings,
+                settings.electionTimeoutMin(),
+                settings.electionTimeoutMax(),
                 order,
                 surroundings.clock(),
                 new SplittableRandom(),
@@ -179,11 +177,6 @@ public final class RatisNode implements Electorate {
         Thread.setDefaultUncaughtExceptionHandler(before);
     }
 
-    /** Returns the Raft group id of a cluster, which is the same on all its nodes and differs between clusters. */
-    static UUID groupUuid(String clusterId) {
-        return UUID.nameUUIDFromBytes(("service-registry:" + clusterId).getBytes(StandardCharsets.UTF_8));
-    }
-
     /**
      * Starts the Ratis server and the periodic tasks.
      *
@@ -202,11 +195,6 @@ public final class RatisNode implements Electorate {
 
     private NamedMembers transport() {
         return (NamedMembers) server.getServerRpc();
-    }
-
-    /** Returns the path of the low-water mark. It is outside the Raft directory, so that it survives the loss of the log. */
-    static Path lowWaterFile(Path storageDir) {
-        return StorageRecovery.beside(storageDir, "low-water-mark");
     }
 
     /** Returns the underlying Ratis division. Visible for testing. */

@@ -18,9 +18,6 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisProperties {
     private static final TimeDuration A_WEEK = TimeDuration.valueOf(7, TimeUnit.DAYS);
 
-    /** Upper bound of the size of a log entry, which is also the size of Ratis' read buffer. */
-    static final SizeInBytes LARGEST_ENTRY = SizeInBytes.valueOf("4MB");
-
     private RatisProperties() {}
 
     static RaftProperties of(RaftSettings settings) {
@@ -51,12 +48,13 @@ final class RatisProperties {
         Log.setSegmentCacheNumMax(properties, 2);
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("64MB"));
         // The write buffer is direct memory, resident from startup. Ratis requires it to hold the largest entry.
-        Log.setWriteBufferSize(properties, SizeInBytes.valueOf(LARGEST_ENTRY.getSize() + RatisSafety.OVERHEAD_BYTES));
+        Log.setWriteBufferSize(
+                properties, SizeInBytes.valueOf(LogRecords.LARGEST_ENTRY.getSize() + RatisSafety.OVERHEAD_BYTES));
         Log.setPurgeUptoSnapshotIndex(properties, true); // a dead peer must not pin the log
         Log.setPurgePreservationLogNum(properties, settings.preservedEntries());
         // Purge as soon as possible: the gap counts entries, so large entries could retain any number of files.
         Log.setPurgeGap(properties, 1);
-        Log.Appender.setBufferByteLimit(properties, LARGEST_ENTRY);
+        Log.Appender.setBufferByteLimit(properties, LogRecords.LARGEST_ENTRY);
         Log.Appender.setBufferElementLimit(
                 properties, 1_024); // bounds what Ratis reads beyond a batch of CatchUpAppender
         Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SnapshotTransfer.CHUNK_BYTES));

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>Entries are applied on Ratis' single apply thread, in log order. An exception during apply is a fatal error, because this replica may
  * have diverged.
  */
-final class RatisStateMachine extends BaseStateMachine {
+final class RatisStateMachine extends BaseStateMachine implements LogReadFailureListener {
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
 
     private final SnapshotDirectory storage;
@@ -300,7 +300,8 @@ final class RatisStateMachine extends BaseStateMachine {
         if (own != null && ours != null && ours.stoodFor() != own.getInfo().getCurrentTerm()) {
             faults.onFault(
                     FaultKind.BROKEN_INVARIANT,
-                    "became the leader of term " + own.getInfo().getCurrentTerm() + ", but was last a candidate in term " + ours.stoodFor(),
+                    "became the leader of term " + own.getInfo().getCurrentTerm()
+                            + ", but was last a candidate in term " + ours.stoodFor(),
                     null);
         }
     }
@@ -319,7 +320,8 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /** Stops the node, so that another one becomes the leader and the next start repairs the log. */
-    void logUnreadable(Throwable cause) {
+    @Override
+    public void logUnreadable(Throwable cause) {
         faults.onFault(FaultKind.DISK_FAILED, "the Raft log cannot be read", cause);
     }
 

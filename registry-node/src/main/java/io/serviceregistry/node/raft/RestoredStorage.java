@@ -31,13 +31,13 @@ public final class RestoredStorage {
      */
     public static String write(Path storageDir, String clusterId, StateImage image) throws IOException {
         long term = image.scalars().term();
-        Path group = storageDir.resolve(RatisNode.groupUuid(clusterId).toString());
+        Path group = storageDir.resolve(RaftPaths.groupUuid(clusterId).toString());
         Path current = Files.createDirectories(group.resolve("current"));
         Path snapshots = Files.createDirectories(group.resolve("sm"));
         Path snapshot = snapshots.resolve(SnapshotDirectory.name(TermIndex.valueOf(term, image.logIndex())));
         SnapshotFile.write(snapshot, image, clusterId);
         VoteFile.write(current, term, "");
-        LowWaterMark.open(RatisNode.lowWaterFile(storageDir)).raise(new Mark(term, image.logIndex()));
+        LowWaterMark.open(RaftPaths.lowWaterFile(storageDir)).raise(new Mark(term, image.logIndex()));
         for (Path directory : new Path[] {snapshots, current, group, storageDir}) {
             StoredFiles.force(directory);
         }

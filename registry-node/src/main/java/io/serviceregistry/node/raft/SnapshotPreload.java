@@ -59,7 +59,7 @@ public final class SnapshotPreload {
 
     private Optional<Loaded> load(Path storageDir, String clusterId) {
         Path directory = storageDir
-                .resolve(RatisNode.groupUuid(clusterId).toString())
+                .resolve(RaftPaths.groupUuid(clusterId).toString())
                 .resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
         try {
             List<Path> files = Files.isDirectory(directory) ? SnapshotDirectory.files(directory) : List.of();

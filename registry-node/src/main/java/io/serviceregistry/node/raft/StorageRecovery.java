@@ -41,7 +41,7 @@ final class StorageRecovery {
         this.fence = VotingFence.open(beside(storageDir, "fence"), term, repairs);
 
         Optional<Mark> lastAcknowledged = AcknowledgedMark.read(AcknowledgedMark.file(storageDir));
-        Path lowWaterFile = RatisNode.lowWaterFile(storageDir);
+        Path lowWaterFile = RaftPaths.lowWaterFile(storageDir);
         Optional<Mark> committed = LowWaterMark.read(lowWaterFile);
         boolean isMarkLost = committed.isEmpty() && (Files.exists(lowWaterFile) || lastAcknowledged.isPresent());
         requireTerm(term, committed.orElse(Mark.NONE));
@@ -87,7 +87,7 @@ final class StorageRecovery {
     static StorageRecovery run(Path storageDir, String clusterId, int firstVoters, SnapshotPreload preload)
             throws IOException {
         return new StorageRecovery(
-                storageDir, storageDir.resolve(RatisNode.groupUuid(clusterId).toString()), firstVoters, preload);
+                storageDir, storageDir.resolve(RaftPaths.groupUuid(clusterId).toString()), firstVoters, preload);
     }
 
     /** Returns the path of a file next to the Raft directory, so that the file survives the loss of that directory. */

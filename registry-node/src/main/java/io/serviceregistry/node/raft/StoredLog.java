@@ -26,7 +26,7 @@ public final class StoredLog {
      * @param storageDir the directory of the Raft log and snapshots
      */
     public StoredLog(Path storageDir, String clusterId) {
-        Path group = storageDir.resolve(RatisNode.groupUuid(clusterId).toString());
+        Path group = storageDir.resolve(RaftPaths.groupUuid(clusterId).toString());
         this.clusterId = clusterId;
         this.current = group.resolve("current");
         this.snapshots = group.resolve("sm");
@@ -45,12 +45,13 @@ public final class StoredLog {
         long first = segments.isEmpty() ? newest + 1 : segments.get(0).first();
         Optional<Path> state = stateBefore(first, states);
         if (state.isEmpty() && first != 0) {
-            throw new DamagedLogException(current + " starts at index " + first + ", and no snapshot covers the earlier entries");
+            throw new DamagedLogException(
+                    current + " starts at index " + first + ", and no snapshot covers the earlier entries");
         }
         to.begin(clusterId, nodeId, state.isPresent() ? Optional.of(read(state.get())) : Optional.empty());
         long after = state.map(SnapshotDirectory::index).orElse(-1L);
         for (Segment segment : segments) {
-            LogSegments.read(segment, RatisProperties.LARGEST_ENTRY, entry -> {
+            LogSegments.read(segment, LogRecords.LARGEST_ENTRY, entry -> {
                 if (entry.getIndex() > after) {
                     write(entry, to);
                 }

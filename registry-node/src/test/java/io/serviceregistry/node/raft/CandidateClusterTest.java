@@ -118,8 +118,7 @@ class CandidateClusterTest {
                     .division();
             eventually(() -> assertThat(order.hasQueuedThreads()).isTrue());
 
-            division.getRaftServer()
-                    .requestVote(others.standing(vote.getTerm())); // returns when the candidacy is over
+            division.getRaftServer().requestVote(others.standing(vote.getTerm())); // returns when the candidacy is over
 
             assertThat(division.getRaftStorage().getMetadataFile().getMetadata())
                     .isEqualTo(vote);

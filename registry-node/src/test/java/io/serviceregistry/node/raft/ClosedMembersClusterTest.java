@@ -32,7 +32,7 @@ class ClosedMembersClusterTest {
     @Test
     void oneWhoseLogCannotBeOpenedGivesItsDirectoryBack() throws IOException {
         Path group = settings.storageDir()
-                .resolve(RatisNode.groupUuid(settings.clusterId()).toString());
+                .resolve(RaftPaths.groupUuid(settings.clusterId()).toString());
         VoteFile.write(Files.createDirectories(group.resolve("current")), 1, "");
         Snapshots.write(Files.createDirectories(group.resolve("sm")), 1, 10); // intact, but of another cluster
         RaftMember n1 = RaftMember.notStarted(settings);

@@ -29,6 +29,7 @@ public final class ForeignEntry {
 
     /** Appends the entry with a temporary Ratis server. The log must not be in use, and is closed afterwards. */
     public static void write(Path storage, String clusterId, String raftAddress, String content) throws Exception {
+        Class.forName(RatisNode.class.getName()); // its static initializer stops Ratis from exiting the JVM
         RaftSettings settings = new RaftSettings(
                 clusterId,
                 "n1",
@@ -45,7 +46,7 @@ public final class ForeignEntry {
                 Duration.ofMinutes(10),
                 20_000,
                 16L << 20);
-        RaftGroupId group = RaftGroupId.valueOf(RatisNode.groupUuid(clusterId));
+        RaftGroupId group = RaftGroupId.valueOf(RaftPaths.groupUuid(clusterId));
         RaftPeer self =
                 RaftPeer.newBuilder().setId("n1").setAddress(raftAddress).build();
         try (RaftServer server = RaftServer.newBuilder()

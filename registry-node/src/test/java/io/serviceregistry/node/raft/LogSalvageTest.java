@@ -35,9 +35,9 @@ class LogSalvageTest {
     void writeALog(@TempDir Path dataDir) throws IOException {
         storage = dataDir.resolve("raft");
         group = Files.createDirectories(
-                storage.resolve(RatisNode.groupUuid(CLUSTER).toString()));
+                storage.resolve(RaftPaths.groupUuid(CLUSTER).toString()));
         current = RaftLogs.write(group, LAST + 1, index -> EntryCodec.encode(entry(index)));
-        LowWaterMark.open(RatisNode.lowWaterFile(storage)).raise(new Mark(1, MARK));
+        LowWaterMark.open(RaftPaths.lowWaterFile(storage)).raise(new Mark(1, MARK));
     }
 
     @Test

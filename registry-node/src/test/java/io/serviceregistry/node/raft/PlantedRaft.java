@@ -50,7 +50,7 @@ public final class PlantedRaft {
      */
     public static RatisNode withLateForces(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
         RaftProperties properties = RatisProperties.of(settings);
-        Files.deleteIfExists(RatisNode.lowWaterFile(settings.storageDir()));
+        Files.deleteIfExists(RaftPaths.lowWaterFile(settings.storageDir()));
         Files.deleteIfExists(AcknowledgedMark.file(settings.storageDir()));
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, true);
         RatisNode member = member(settings, surroundings, properties, EntryReading.AS_LOGGED);

@@ -125,7 +125,7 @@ final class PlayedMembers extends RaftServerProtocolServiceImplBase implements A
                 .setRequestorId(ByteString.copyFromUtf8(leader.id()))
                 .setReplyId(ByteString.copyFromUtf8(real.id()))
                 .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
-                        RaftGroupId.valueOf(RatisNode.groupUuid(RaftMembers.CLUSTER))))
+                        RaftGroupId.valueOf(RaftPaths.groupUuid(RaftMembers.CLUSTER))))
                 .build();
     }
 

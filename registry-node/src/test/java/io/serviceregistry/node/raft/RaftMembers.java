@@ -54,7 +54,7 @@ final class RaftMembers {
 
     /** Returns the directory in which Ratis keeps the log and the snapshots of a member. */
     Path groupDirectory(String nodeId) {
-        return directory.resolve(nodeId).resolve(RatisNode.groupUuid(CLUSTER).toString());
+        return directory.resolve(nodeId).resolve(RaftPaths.groupUuid(CLUSTER).toString());
     }
 
     /** Assigns a member a new address for its next start, and returns that address. */

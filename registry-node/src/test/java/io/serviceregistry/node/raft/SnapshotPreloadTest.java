@@ -21,7 +21,7 @@ class SnapshotPreloadTest {
 
     @BeforeEach
     void createDirectory() throws IOException {
-        snapshots = Files.createDirectories(storage.resolve(RatisNode.groupUuid(Snapshots.CLUSTER) + "/sm"));
+        snapshots = Files.createDirectories(storage.resolve(RaftPaths.groupUuid(Snapshots.CLUSTER) + "/sm"));
     }
 
     @Test

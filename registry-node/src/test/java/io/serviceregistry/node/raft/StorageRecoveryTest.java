@@ -39,10 +39,10 @@ class StorageRecoveryTest {
     @BeforeEach
     void writeALog() throws IOException {
         storage = data.resolve("raft");
-        group = storage.resolve(RatisNode.groupUuid(Snapshots.CLUSTER).toString());
+        group = storage.resolve(RaftPaths.groupUuid(Snapshots.CLUSTER).toString());
         Path current = RaftLogs.write(group, (int) LAST + 1);
         VoteFile.write(current, 1, "n2");
-        LowWaterMark.create(RatisNode.lowWaterFile(storage), new Mark(1, 2));
+        LowWaterMark.create(RaftPaths.lowWaterFile(storage), new Mark(1, 2));
         LowWaterMark.create(AcknowledgedMark.file(storage), ALL);
         segments = LogSegments.in(current);
         assertThat(segments).as("closed ones and an open one").hasSizeGreaterThan(2);
@@ -237,7 +237,7 @@ class StorageRecoveryTest {
 
     @Test
     void aDamagedMarkIsRecreatedAndCounted() throws IOException {
-        for (Path mark : List.of(RatisNode.lowWaterFile(storage), AcknowledgedMark.file(storage))) {
+        for (Path mark : List.of(RaftPaths.lowWaterFile(storage), AcknowledgedMark.file(storage))) {
             Files.write(mark, new byte[3]);
 
             StorageRecovery recovered = recover(1);

@@ -44,7 +44,7 @@ class StoredLogTest {
 
     @BeforeEach
     void writeALog() throws IOException {
-        group = storage.resolve(RatisNode.groupUuid(CLUSTER).toString());
+        group = storage.resolve(RaftPaths.groupUuid(CLUSTER).toString());
         current = RaftLogs.write(
                 Files.createDirectories(group), ENTRIES, index -> EntryCodec.encode(new Entry(1, index, List.of())));
     }

@@ -31,7 +31,7 @@ class UnreadableLogClusterTest {
                 RaftMember n2 = new RaftMember(
                         members.settings("n2", TIMEOUT, TIMEOUT.multipliedBy(2)), List.of(), List.of())) {
             await().atMost(PATIENCE).until(n1::leads);
-            Path current = settings.storageDir().resolve(RatisNode.groupUuid(settings.clusterId()) + "/current");
+            Path current = settings.storageDir().resolve(RaftPaths.groupUuid(settings.clusterId()) + "/current");
             Snapshots.flip(LogSegments.in(current).get(0).file(), 100);
             evictClosedSegments(n1.node().division().getRaftLog());
 
