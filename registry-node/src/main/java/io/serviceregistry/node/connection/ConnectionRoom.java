@@ -12,14 +12,15 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The connections of one port, or of both ports of clients. Thread-safe.
+ * Enforces the connection and request memory limits of one port, or of all client ports together. Thread-safe.
  *
- * <p>A connection waits until it has greeted, and is served from then on. When too many wait, the oldest of the address with the most
- * has to go: refusing the newcomer would let silent strangers keep everybody out. A client for whom there is no room goes on waiting,
- * so that his calls can be told why, and probes still get their answers. His next call takes a place that has become free.
+ * <p>A connection is pending until it completes its handshake, and is served afterwards. If too many are pending, the oldest connection of
+ * the address with the most pending connections is closed, because rejecting new connections would let idle attackers lock everyone out. A
+ * client over the limit stays pending, so that its calls can be rejected with a reason and health probes still get responses. Its next call
+ * takes any slot that has become free.
  */
 public final class ConnectionRoom {
-    /** What a connection may hold of unfinished requests when all room for them is taken: small calls go on. */
+    /** Request bytes that each connection may buffer even if the request memory is exhausted, so that small calls still succeed. */
     private static final int OWN_BYTES = 8 << 10;
 
     private final String name;
@@ -29,7 +30,7 @@ public final class ConnectionRoom {
     private final AtomicLong unfinishedBytes = new AtomicLong();
     private final Seats waiting = new Seats();
     private final Seats served = new Seats();
-    /** Also those that were dismissed and are not closed yet. */
+    /** Number of open sockets, including evicted ones that are not closed yet. */
     private int open;
 
     ConnectionRoom(String name, boolean forNodes, PortLimits limits, Clock clock) {
@@ -51,12 +52,15 @@ public final class ConnectionRoom {
         return refusals;
     }
 
-    /** How many connections are served. */
+    /** Returns the number of connections that have completed their handshake and were admitted. */
     public synchronized int served() {
         return served.size;
     }
 
-    /** For a socket that was just accepted; without a seat it is to be closed before the next one is. */
+    /**
+     * Returns a slot for a newly accepted socket, or empty if too many sockets are open. In that case the caller must close the socket
+     * before it accepts another.
+     */
     public synchronized Optional<Seat> enter(InetAddress from) {
         if (open >= limits.files()) {
             refusals.note(Limit.CONNECTIONS, from, open + " sockets are open");
@@ -75,7 +79,7 @@ public final class ConnectionRoom {
     }
 
     synchronized void greeted(Seat seat, boolean encrypted) {
-        boolean member = forNodes && encrypted; // nobody else gets through that handshake
+        boolean member = forNodes && encrypted; // only cluster nodes pass the mTLS handshake
         if (!member && served.size >= limits.connections()) {
             turnAway(seat, Limit.CONNECTIONS, limits.connections() + " connections", "limits.max-connections");
         } else if (!member && served.from(seat.address()) >= limits.perAddress()) {
@@ -89,7 +93,10 @@ public final class ConnectionRoom {
         }
     }
 
-    /** Of one that was turned away. It may be the successor of an aged connection, whose own place it has had to wait for. */
+    /**
+     * Admits a previously rejected connection if a slot has become free. It may be the replacement of a connection that reached its maximum
+     * age and still held the slot.
+     */
     synchronized void admitIfThereIsRoom(Seat seat) {
         if (served.size < limits.connections()
                 && served.from(seat.address()) < limits.perAddress()
@@ -108,7 +115,7 @@ public final class ConnectionRoom {
         }
     }
 
-    /** Of one that still waits. */
+    /** Closes a connection if it is still pending. */
     synchronized void dismiss(Seat seat, Limit limit, String why) {
         if (waiting.remove(seat)) {
             seat.turnAway(limit, why);
@@ -122,12 +129,15 @@ public final class ConnectionRoom {
         open--;
     }
 
-    /** Counts more bytes of unfinished requests, or fewer; false when a connection that then holds so many has no room. */
+    /**
+     * Adds to the count of buffered request bytes, or subtracts if negative. Returns false if the total exceeds the limit and the
+     * connection holds more than its exempt share.
+     */
     boolean hold(long more, long ofConnection) {
         return unfinishedBytes.addAndGet(more) <= limits.unfinishedBytes() || ofConnection <= OWN_BYTES;
     }
 
-    /** By address, in the order in which they came. */
+    /** Connection slots grouped by remote address, in order of arrival. */
     private static final class Seats {
         private final Map<InetAddress, Set<Seat>> byAddress = new LinkedHashMap<>();
         private int size;

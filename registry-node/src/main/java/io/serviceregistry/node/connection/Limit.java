@@ -2,7 +2,7 @@ package io.serviceregistry.node.connection;
 
 import java.util.Locale;
 
-/** Why a port ends a connection or a request. */
+/** The limit that caused a port to reject a connection or a request. */
 public enum Limit {
     CONNECTIONS,
     CONNECTIONS_PER_ADDRESS,
@@ -10,10 +10,10 @@ public enum Limit {
     HANDSHAKE_TIME,
     REQUEST_TIME,
     REQUEST_MEMORY,
-    /** Resets, pings, or pipelined requests. */
+    /** Too many stream resets, pings or pipelined requests. */
     FLOOD;
 
-    /** As the label of a metric. */
+    /** Returns the name of the limit as a metric label value. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -6,9 +6,12 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** The memory that one kind of response uses, and the calls that wait for it. Callers take turns. Guarded by the lock of the budget. */
+/**
+ * The memory used by one kind of response, and the calls that wait for it. Callers are served round-robin. Guarded by the lock of the
+ * {@link ResponseBudget}.
+ */
 final class MemoryQueue {
-    /** A position in the queue. A caller gets one ticket per round. */
+    /** The position of a waiting call in the queue. Each caller gets one ticket per round. */
     record Ticket(Reservation owner, long bytes, long round, long number, long sinceNanos, Runnable onGrant) {}
 
     final NavigableSet<Ticket> waiting =

@@ -8,17 +8,17 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /**
- * What the ports of one room take.
+ * The connection, call and timeout limits of the ports that share one {@link ConnectionRoom}.
  *
- * @param connections that are served
- * @param perAddress of those, from one address
- * @param handshakes connections beside those, which have not greeted yet or are being told that there is no room
- * @param calls that one connection has open
- * @param resets of streams of one connection, in {@link #RESET_WINDOW_SECONDS}
- * @param unfinishedBytes of all requests of clients that have come in part
- * @param handshakeTime for TLS and the greeting: the settings of HTTP/2, or the first headers of HTTP/1
- * @param requestTime for a request to come whole; also the silence after which gRPC pings
- * @param idleTime for a connection without calls
+ * @param connections maximum number of served connections
+ * @param perAddress maximum number of served connections from one IP address
+ * @param handshakes maximum number of additional connections that are still in their handshake or are being rejected
+ * @param calls maximum number of concurrent calls per connection
+ * @param resets maximum number of stream resets per connection in {@link #RESET_WINDOW_SECONDS}
+ * @param unfinishedBytes maximum total size of partially received client requests
+ * @param handshakeTime timeout for TLS and the first HTTP/2 SETTINGS frame or HTTP/1 headers
+ * @param requestTime timeout for receiving a whole request; also the idle time before gRPC sends a keepalive ping
+ * @param idleTime timeout for a connection without calls
  */
 public record PortLimits(
         int connections,
@@ -33,45 +33,57 @@ public record PortLimits(
     public static final int MAX_HEADER_BYTES = 16 << 10;
     public static final int RESET_WINDOW_SECONDS = 10;
 
-    /** Every call of a full connection may miss its deadline five times a second, as during an election. */
+    /**
+     * Stream resets allowed per concurrent call and window. Lets every call of a full connection miss its deadline five times per second,
+     * as can happen during a leader election.
+     */
     private static final int RESETS_PER_CALL = 5 * RESET_WINDOW_SECONDS;
 
     private static final int LEAST_RESETS = 1_000 * RESETS_PER_CALL;
 
-    /** Netty gives TLS ten seconds of it. */
+    /** Timeout for the whole connection handshake. Netty allows 10 seconds of it for TLS. */
     private static final Duration HANDSHAKE_TIME = Duration.ofSeconds(20);
 
-    /** Above the longest that a call of any HTTP route may take by itself: the library has one time for request and answer. */
+    /**
+     * Timeout for receiving a request. Must exceed the processing timeout of every HTTP route, because Armeria has a single timeout for
+     * request and response.
+     */
     private static final Duration REQUEST_TIME = Duration.ofSeconds(30);
 
     private static final Duration PING_TIME = Duration.ofSeconds(10);
 
     /**
-     * Longer than any load balancer keeps a connection that it may use again: 60 seconds are usual, ten minutes the most that is known, of
-     * Google's. One that the server closed first fails the request that is sent over it at that moment.
+     * Idle timeout of client connections. Exceeds that of load balancers (typically 60 seconds, and at most Google's 10 minutes), because a
+     * request fails if a load balancer reuses a connection just as the server closes it.
      */
     private static final Duration IDLE_TIME = Duration.ofSeconds(620);
 
-    /** For connections that are being closed, and for members where plaintext has taken all seats. */
+    /** Extra file descriptors for connections that are being closed, and for cluster members if plaintext connections occupy all slots. */
     private static final int SPARE_FILES = 64;
 
-    /** For the two ports of nodes, 896 at most, and for jars, selectors, the log and snapshots. */
+    /**
+     * File descriptors that clients cannot use: at most 896 for the peer and Raft ports, and the rest for JARs, selectors, the log and
+     * snapshots.
+     */
     private static final int RESERVED_FILES = 2_048;
 
-    /** An idle connection of gRPC was measured at 8 KiB, and at 24 KiB with TLS, for which twice this is counted. */
+    /** Heap bytes counted per connection, doubled with TLS. An idle gRPC connection was measured at 8 KiB, and at 24 KiB with TLS. */
     private static final int HEAP_PER_CONNECTION = 32 << 10;
 
     private static final int SEATS_PER_HANDSHAKE = 4;
     private static final int SHARE_OF_UNFINISHED = 8;
 
     /**
-     * Of {@code peer}, and of {@code raft}. A member has a handful of connections. It leaves an idle one after 30 minutes, by gRPC's default;
-     * closing it sooner would put a handshake before a vote.
+     * The limits of the {@code peer} port and of the {@code raft} port. Each member opens only a few connections. The idle timeout exceeds
+     * the 30 minutes after which a gRPC client disconnects, because closing earlier would make a vote wait for a new handshake.
      */
     public static final PortLimits OF_NODES =
             new PortLimits(256, 128, 128, 10_000, LEAST_RESETS, 0, HANDSHAKE_TIME, REQUEST_TIME, Duration.ofHours(1));
 
-    /** Of {@code grpc} and {@code http} together: as configured, or as fit into the heap; never more than this process has files for. */
+    /**
+     * Returns the combined limits of the client ports. The connection limit is the configured one, or else derived from the heap size, and
+     * is capped by the file descriptor limit of the process.
+     */
     public static PortLimits ofClients(NodeConfig config) {
         return ofClients(
                 config.limits(),
@@ -87,7 +99,8 @@ public record PortLimits(
         int fitting = (int)
                 Math.max(SEATS_PER_HANDSHAKE, Math.min(free * SEATS_PER_HANDSHAKE / (SEATS_PER_HANDSHAKE + 1), wanted));
         int connections = config.maxConnections() == 0 ? fitting : Math.min(config.maxConnections(), fitting);
-        // One address may be a proxy before a whole fleet, or a client that leaks: a tenth stays for the others.
+        // One address may be a proxy for a whole fleet or a client that leaks connections, so a tenth of the slots is
+        // reserved for other addresses.
         int perAddress = Math.min(config.maxConnectionsPerAddress(), connections - connections / 10);
         int calls = config.maxCallsPerConnection();
         return new PortLimits(
@@ -102,7 +115,10 @@ public record PortLimits(
                 IDLE_TIME);
     }
 
-    /** What clients leave, and an eighth of the reserve: probes that hang must not take the files of the log. */
+    /**
+     * Returns the number of file descriptors that health check probes may use: those that clients cannot fill, plus an eighth of the
+     * reserve. Hanging probes must not use up the descriptors that the Raft log needs.
+     */
     public static long filesForProbes(NodeConfig config) {
         long reserved = Math.min(RESERVED_FILES, maxFiles() / 2);
         return Math.max(0, maxFiles() - reserved - ofClients(config).files()) + reserved / 8;
@@ -115,12 +131,12 @@ public record PortLimits(
         return files > 0 ? Math.min(files, Integer.MAX_VALUE) : Integer.MAX_VALUE;
     }
 
-    /** For the answer to a ping. */
+    /** Returns the timeout for the acknowledgement of a keepalive ping. */
     public Duration pingTime() {
         return requestTime.compareTo(PING_TIME) < 0 ? requestTime : PING_TIME;
     }
 
-    /** The most sockets that are open, in whichever state. */
+    /** Returns the maximum number of open sockets in any state. */
     int files() {
         return connections + handshakes + SPARE_FILES;
     }

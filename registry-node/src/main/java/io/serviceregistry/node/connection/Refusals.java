@@ -8,7 +8,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What one room has refused. Strangers cause it at will, so all is counted and each limit has a line a minute. Thread-safe. */
+/**
+ * Counts and logs the connections and requests that a port has rejected. Unauthenticated clients can cause rejections at will, so each
+ * limit is logged at most once per minute. Thread-safe.
+ */
 public final class Refusals {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
     private static final long LOG_EVERY_NANOS = Duration.ofMinutes(1).toNanos();

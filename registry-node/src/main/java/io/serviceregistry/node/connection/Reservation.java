@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call's part of the {@link ResponseBudget}. The call reserves an estimate before it builds a response, {@linkplain #charge charges} the
- * real size when it sends it, and {@linkplain #close closes} the reservation when it ends. Thread-safe; the state is guarded by the budget.
+ * One call's share of the {@link ResponseBudget}. The call reserves an estimate before it builds a response, {@linkplain #charge charges}
+ * the real size when it sends the response, and {@linkplain #close closes} the reservation when it finishes. Thread-safe; the state is
+ * guarded by the lock of the pool.
  */
 public final class Reservation implements AutoCloseable {
     final Runnable disconnect;
@@ -27,7 +28,7 @@ public final class Reservation implements AutoCloseable {
     private final int objectBytes;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** False until it first uses the budget: most calls never take its lock. */
+    /** False until the call first uses pool memory. Most calls never do, and so never take the lock of the pool. */
     private volatile boolean used;
 
     private MemoryQueue queue;
@@ -58,17 +59,20 @@ public final class Reservation implements AutoCloseable {
         return budget;
     }
 
-    /** Another reservation of the same caller, for a response that is built on behalf of several calls. */
+    /** Returns a new reservation of the same caller, for a response that is built on behalf of several calls. */
     public Reservation sibling() {
         return budget.open(caller, () -> {});
     }
 
-    /** Builds a response on this thread if its memory is free, and otherwise later. Never completes if the call ends first. */
+    /**
+     * Builds a response on this thread if its memory is available, and otherwise once it is. The future never completes if the call
+     * finishes first.
+     */
     public <T> CompletableFuture<T> build(long estimatedBytes, Supplier<T> response) {
         return build(queueFor(estimatedBytes), estimatedBytes, response, new CompletableFuture<>());
     }
 
-    /** The same for a response that is sent in parts of this size. */
+    /** Like {@link #build}, for a response that is streamed in parts of the given size. */
     public <T> CompletableFuture<T> buildPart(long bytes, Supplier<T> response) {
         return build(budget.streams, bytes, response, new CompletableFuture<>());
     }
@@ -89,7 +93,7 @@ public final class Reservation implements AutoCloseable {
     }
 
     /**
-     * Reserves memory for a whole response. If it returns false, the call waits, and must try again when {@code onGrant} runs.
+     * Tries to reserve memory for a whole response. If it returns false, the call is queued, and must try again when {@code onGrant} runs.
      *
      * @throws ResponseBudgetException if the call has waited too long
      */
@@ -97,7 +101,7 @@ public final class Reservation implements AutoCloseable {
         return tryReserve(queueFor(bytes), bytes, onGrant);
     }
 
-    /** The same for the next part of a stream; never throws. */
+    /** Like {@link #tryReserve(long, Runnable)}, for the next part of a stream. Streams never time out, so it does not throw. */
     public boolean tryReservePart(long bytes, Runnable onGrant) {
         return tryReserve(budget.streams, bytes, onGrant);
     }
@@ -116,7 +120,8 @@ public final class Reservation implements AutoCloseable {
             if (expired) {
                 throw exhausted();
             }
-            // A grant is checked again, because responses that were built since may be far larger than their estimates.
+            // Check granted memory again, because responses that were built since the grant may be far larger than
+            // their estimates.
             boolean granted = reservedBytes > 0;
             update(wanted, 0, unreadBytes);
             reserved = granted
@@ -126,7 +131,8 @@ public final class Reservation implements AutoCloseable {
                 ticket = null;
                 grant(wanted, bytes);
             } else {
-                // A ticket for another size would be granted and rejected again without end.
+                // Reuse the ticket only for the same size. Otherwise it would be granted and rejected in an endless
+                // loop.
                 ticket = granted && former != null && former.bytes() == bytes
                         ? former
                         : wanted.newTicket(this, caller, bytes, budget.clock.monotonicNanos(), onGrant);
@@ -137,7 +143,7 @@ public final class Reservation implements AutoCloseable {
         return reserved;
     }
 
-    /** Raises the estimate of a response that is being built. Does nothing if no memory was reserved for it. */
+    /** Raises the reserved size of a response that is being built. Does nothing if no memory was reserved for it. */
     public void growTo(long bytes) {
         if (used) {
             synchronized (budget) {
@@ -147,10 +153,10 @@ public final class Reservation implements AutoCloseable {
     }
 
     /**
-     * Counts data that is about to be sent, in place of its estimate.
+     * Replaces the reserved estimate with the actual size of data that is about to be sent. Responses to writes and renewals cannot wait
+     * for memory, so they may exceed the pool size.
      *
-     * @throws ResponseBudgetException if the call has ended, or if it reserved nothing and the budget is far overdrawn. The responses of
-     *     writes and renewals cannot wait, so they may overdraw it
+     * @throws ResponseBudgetException if the call has finished, or if it reserved nothing and the pool is far over its size
      */
     public void charge(long bytes) {
         if (bytes <= UNCOUNTED_BYTES && !used) {
@@ -172,7 +178,7 @@ public final class Reservation implements AutoCloseable {
         budget.dispatch();
     }
 
-    /** Records that a part of the charged data was read. Reading a quarter of the memory that the call holds counts as progress. */
+    /** Records that the client has read part of the response. Reading a quarter of the memory that the call holds counts as progress. */
     public void read(long bytes) {
         if (used) {
             synchronized (budget) {
@@ -186,7 +192,7 @@ public final class Reservation implements AutoCloseable {
         }
     }
 
-    /** Records that all charged data of a stream was read. */
+    /** Records that the client has read all data sent on a stream, and frees its memory. */
     public void drained() {
         if (used) {
             synchronized (budget) {
@@ -197,7 +203,10 @@ public final class Reservation implements AutoCloseable {
         }
     }
 
-    /** Gives up the estimate and the place in the queue. A stream that has ended stays open until its client has read the end. */
+    /**
+     * Releases the reserved estimate and leaves the wait queue. Needed because a finished stream stays open until its client has read the
+     * final status.
+     */
     public void cancelEstimate() {
         if (used) {
             synchronized (budget) {
@@ -208,10 +217,11 @@ public final class Reservation implements AutoCloseable {
         }
     }
 
-    /** Caches a response that this reservation has built, and holds it in place of its estimate. */
+    /** Caches a response that this call has built for sharing with other calls, and counts its actual size instead of the estimate. */
     public void publish(Object key, Object response, long bytes) {
         synchronized (budget) {
-            // The readers of a small response wait in the small queue, so the response itself must not fill that queue.
+            // The readers of a small shared response wait in the small queue, so the response itself must not fill that
+            // queue.
             Shared built = new Shared(response, bytes, bytes <= 2 * ResponseBudget.CHUNK_BYTES ? budget.large : queue);
             budget.cache(key, built);
             update(queue, 0, unreadBytes);
@@ -219,7 +229,7 @@ public final class Reservation implements AutoCloseable {
         }
     }
 
-    /** Returns the cached response of a key if it is acceptable, and holds it until the call ends. */
+    /** Returns the cached response for a key if it matches the predicate, and keeps it in memory until the call finishes. */
     public <T> Optional<T> share(Object key, Class<T> type, Predicate<T> acceptable) {
         synchronized (budget) {
             Optional<Shared> found =
@@ -257,7 +267,7 @@ public final class Reservation implements AutoCloseable {
         expired = true;
     }
 
-    /** The memory of one kind that a disconnect frees; readers split the bytes of a shared response. */
+    /** Returns the bytes that disconnecting this call would free in the given queue. A shared response is divided among its readers. */
     long bytesIn(MemoryQueue kind) {
         return (queue.equals(kind) ? unreadBytes : 0)
                 + (shared != null && shared.queue.equals(kind) ? sharedBytes() : 0);

@@ -18,19 +18,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory for the responses of all protocols, from before they are built until they have been read. Each call has a {@link Reservation}.
- * Thread-safe, never blocks.
+ * Limits the memory for the responses of all protocols, from before they are built until clients have read them. Each call has a
+ * {@link Reservation}. Thread-safe, and never blocks.
  *
- * <p>If memory is short, the budget first drops cached responses, then makes calls wait, and last disconnects the slowest readers.
+ * <p>If memory is short, the pool first drops cached responses, then makes calls wait, and finally disconnects the slowest readers.
  *
- * <p>Small responses, large responses and stream buffers wait in separate queues, and each kind is guaranteed an eighth of the budget. So
+ * <p>Small responses, large responses and stream buffers wait in separate queues, and each kind is guaranteed an eighth of the pool. So
  * slow watchers do not delay lookups, and shared responses cannot use up the buffers that are needed to send them.
  */
 public final class ResponseBudget {
-    /** A response up to this size is part of the cost of its call, and never waits: renewals, errors, most watch events. */
+    /**
+     * Maximum size of a response that needs no reservation and never waits for memory, such as renewals, errors and most watch events. It
+     * is covered by the fixed cost of its call.
+     */
     public static final int UNCOUNTED_BYTES = 1 << 10;
 
-    /** The most of a shared response that is copied for one reader at a time. */
+    /** Maximum number of bytes of a shared response that are copied for one reader at a time. */
     public static final int CHUNK_BYTES = 32 << 10;
 
     /** A reader that makes no progress for this long is disconnected if other calls need its memory. */
@@ -39,13 +42,19 @@ public final class ResponseBudget {
     /** A reader that makes no progress for this long is always disconnected. */
     public static final Duration MAX_STALL = Duration.ofMinutes(2);
 
-    /** A read that waits keeps its view of the state alive, so it fails after this time. Streams wait without a limit. */
+    /**
+     * Maximum time that a read waits for response memory before it fails, because it retains its view of the state while it waits. Streams
+     * wait without a limit.
+     */
     public static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
-    /** Enough for a renewal response that names each of the 10,000 leases of its request. */
+    /**
+     * Maximum size of a response in the queue for small responses. Enough for a renewal response that lists all 10,000 leases of its
+     * request.
+     */
     static final int SMALL_BYTES = 128 << 10;
 
-    /** A response that is counted once, however many calls send it. It is cached while no call needs its memory. */
+    /** A response whose memory is counted once, however many calls send it. It stays cached until another call needs the memory. */
     static final class Shared {
         final Object value;
         final long bytes;
@@ -65,12 +74,12 @@ public final class ResponseBudget {
     final Clock clock;
     final AtomicLong callBytes = new AtomicLong();
 
-    // Guarded by this.
+    // The queues for the three kinds of responses. Guarded by this.
     final MemoryQueue small = new MemoryQueue();
     final MemoryQueue large = new MemoryQueue();
     final MemoryQueue streams = new MemoryQueue();
 
-    /** Calls with unread data, the longest without progress first. */
+    /** Calls with unread response data, ordered by their last progress, oldest first. */
     final Set<Reservation> sending = new LinkedHashSet<>();
 
     private final List<MemoryQueue> queues = List.of(small, large, streams);
@@ -79,7 +88,7 @@ public final class ResponseBudget {
     private long idleCacheBytes;
     private long disconnects;
 
-    /** {@code executor} continues the calls that have waited, and builds their responses. */
+    /** Creates a pool. {@code executor} resumes the calls that have waited for memory, and builds their responses. */
     public ResponseBudget(long maxBytes, long maxCallBytes, Executor executor, Clock clock) {
         this.maxBytes = maxBytes;
         this.maxCallBytes = maxCallBytes;
@@ -88,12 +97,13 @@ public final class ResponseBudget {
     }
 
     /**
-     * Admits a call, whose objects take memory even without a response. Beyond the limit there is a reserve for the only call of a
-     * connection, so that one client cannot lock out all others, and a further one for calls with priority.
+     * Admits a call and returns its reservation. Open calls use heap even without a response, so their total is limited. Beyond that limit,
+     * a reserve admits the only call of a connection, so that one client cannot lock out all others, and a further reserve admits priority
+     * calls.
      *
-     * @param objectBytes the heap that an open call of this protocol takes
+     * @param objectBytes the heap that an open call of this protocol uses
      * @param priority true for a call that may renew a lease, and for a health probe
-     * @param disconnect ends the call; must not block
+     * @param disconnect cancels the call; must not block
      * @throws ResponseBudgetException if too many calls are open
      */
     public Reservation admit(Seat connection, int objectBytes, boolean priority, Runnable disconnect) {
@@ -105,12 +115,12 @@ public final class ResponseBudget {
         return new Reservation(this, connection.address().getHostAddress(), connection.calls, objectBytes, disconnect);
     }
 
-    /** A reservation that does not count as a call: for a shared response, or for a whole DNS connection. */
+    /** Returns a reservation that does not count as an open call, for a shared response or for a whole DNS connection. */
     public Reservation open(String caller, Runnable disconnect) {
         return new Reservation(this, caller, new AtomicInteger(), 0, disconnect);
     }
 
-    /** Throws {@link ResponseBudgetException} if a response is larger than half of the budget. */
+    /** Throws {@link ResponseBudgetException} if a response is larger than half of the pool. */
     public void requireSize(long bytes) {
         if (bytes > maxBytes / 2) {
             throw new ResponseBudgetException(
@@ -120,7 +130,7 @@ public final class ResponseBudget {
         }
     }
 
-    /** The bytes that are reserved or unread, without cached responses that no call is sending. */
+    /** Returns the bytes that are reserved or unread, excluding cached responses that no call is sending. */
     public synchronized long usedBytes() {
         return small.usedBytes + large.usedBytes + streams.usedBytes;
     }
@@ -133,7 +143,7 @@ public final class ResponseBudget {
         return disconnects;
     }
 
-    /** Disconnects slow readers and fails reads that have waited too long. To be called about once a second. */
+    /** Disconnects slow readers and fails reads that have waited too long for memory. Must be called about once per second. */
     public void tick() {
         List<Runnable> actions = new ArrayList<>();
         synchronized (this) {
@@ -155,7 +165,7 @@ public final class ResponseBudget {
 
     private void disconnectSlowest(MemoryQueue queue, long nowNanos, List<Runnable> actions) {
         long wanted = queue.waiting.stream().mapToLong(Ticket::bytes).sum();
-        // Without waiting calls, only an overdraft is reclaimed: writes and renewals need it.
+        // If no call is waiting, reclaim only memory above the limit, which responses to writes and renewals need.
         long missing = queue.usedBytes + wanted - (wanted > 0 ? limit(queue) : limit(queue) + maxBytes / 8);
         for (Reservation reader : sending) {
             long stalledNanos = nowNanos - reader.progressNanos;
@@ -168,11 +178,11 @@ public final class ResponseBudget {
                 disconnects++;
                 actions.add(reader.disconnect);
             }
-            missing -= reader.disconnected ? bytes : 0; // it stays counted until its call has ended
+            missing -= reader.disconnected ? bytes : 0; // counted as used until its call closes
         }
     }
 
-    /** Gives free memory to the calls that wait. To be called without the lock. */
+    /** Grants free memory to waiting calls. Must be called without holding the lock. */
     void dispatch() {
         List<Runnable> granted;
         synchronized (this) {
@@ -180,7 +190,7 @@ public final class ResponseBudget {
                     && small.waiting.isEmpty()
                     && large.waiting.isEmpty()
                     && streams.waiting.isEmpty()) {
-                return; // the usual case, three times for each lookup
+                return; // fast path, reached three times per lookup
             }
             granted = new ArrayList<>();
             for (MemoryQueue queue : queues) {
@@ -200,18 +210,21 @@ public final class ResponseBudget {
         try {
             actions.forEach(executor::execute);
         } catch (RejectedExecutionException e) {
-            // The node is stopping, and closes all connections.
+            // The node is stopping, and will close all connections.
         }
     }
 
-    /** A response that exceeds the limit of its kind is sent alone. */
+    /**
+     * Returns whether the bytes fit into the limit of the queue plus the overdraft. An oversized response fits if nothing else of its kind
+     * uses memory.
+     */
     boolean fits(MemoryQueue queue, long bytes, long overdraft) {
         return queue.usedBytes == 0 || queue.usedBytes + bytes <= limit(queue) + overdraft;
     }
 
     private long limit(MemoryQueue queue) {
         long guaranteed = maxBytes / 8;
-        // Large responses are on the heap, as open calls are; the other kinds are mostly in direct memory.
+        // Large responses share the heap with open calls; the other kinds are mostly in direct memory.
         long free = maxBytes - (queue.equals(large) ? Math.min(maxBytes / 2, callBytes.get() / 3) : 0);
         for (MemoryQueue other : queues) {
             free -= other.equals(queue) ? 0 : Math.max(guaranteed, other.usedBytes);
@@ -229,7 +242,9 @@ public final class ResponseBudget {
         Optional.ofNullable(cache.put(key, response)).ifPresent(this::uncache);
     }
 
-    /** Moves a shared response between the cache and the used memory when its first reader comes or its last one goes. */
+    /**
+     * Changes the reader count of a shared response. The response counts as used memory while it has readers, and as idle cache otherwise.
+     */
     void addReaders(Shared response, int count) {
         int change = Integer.signum(response.readers + count) - Integer.signum(response.readers);
         response.readers += count;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.connection;
 
-/** The {@link ResponseBudget} cannot accept a call or its response. The caller may retry later, or on another node. */
+/** Thrown if the {@link ResponseBudget} has no memory for a call or its response. The client may retry later, or on another node. */
 public final class ResponseBudgetException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class ResponseBudgetException extends RuntimeException {
         this.limit = limit;
     }
 
-    /** The limit that was reached, in bytes. */
+    /** Returns the limit that was reached, in bytes. */
     public long limit() {
         return limit;
     }

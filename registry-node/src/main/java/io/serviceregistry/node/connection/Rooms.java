@@ -4,7 +4,7 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.time.Clock;
 import java.util.List;
 
-/** The rooms of a node. A full one takes nothing from another. */
+/** The connection quotas of a node's client, peer and Raft ports. They are independent, so exhausting one does not affect the others. */
 public record Rooms(ConnectionRoom clients, ConnectionRoom peer, ConnectionRoom raft) {
     public static Rooms of(NodeConfig config, Clock clock) {
         return of(PortLimits.ofClients(config), PortLimits.OF_NODES, clock);

@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection in its {@link ConnectionRoom}. Confined to the thread of the connection, but for {@link #findRefusal}, {@link #hold} and
- * {@link #release}.
+ * The slot of one connection in its {@link ConnectionRoom}. Confined to the event loop of the connection, except for {@link #findRefusal},
+ * {@link #hold} and {@link #release}.
  */
 public final class Seat {
-    /** The open calls of the connection, counted by the {@link ResponseBudget}. */
+    /** Number of open calls on the connection, maintained by the {@link ResponseBudget}. */
     final AtomicInteger calls = new AtomicInteger();
 
     private final ConnectionRoom room;
@@ -36,7 +36,10 @@ public final class Seat {
         return room.limits();
     }
 
-    /** The connection has its thread, on which {@code close} is run should it have to go. */
+    /**
+     * Starts the handshake timeout once the connection has an event loop. {@code close} runs on that event loop if the connection is
+     * evicted.
+     */
     public void take(ScheduledExecutorService thread, Runnable close) {
         var unused = dismissed.thenRunAsync(close, thread);
         Duration time = limits().handshakeTime();
@@ -46,7 +49,7 @@ public final class Seat {
                 TimeUnit.NANOSECONDS);
     }
 
-    /** The other end speaks the protocol. Only the first time counts. */
+    /** Records that the client has completed the protocol handshake. Only the first call has an effect. */
     public void greeted(boolean encrypted) {
         if (!greeted) {
             greeted = true;
@@ -54,7 +57,10 @@ public final class Seat {
         }
     }
 
-    /** Why its calls are not served. One that was turned away gets a place that has become free since. */
+    /**
+     * Returns the reason why calls on this connection are rejected, or empty if they are served. First admits a rejected connection if a
+     * slot has become free.
+     */
     public Optional<String> findRefusal() {
         if (refusal != null) {
             room.admitIfThereIsRoom(this);
@@ -62,7 +68,10 @@ public final class Seat {
         return Optional.ofNullable(refusal);
     }
 
-    /** A part of a request has come; false when that request is to be ended. The bytes count until they are released, either way. */
+    /**
+     * Counts received request bytes, and returns false if the request must be rejected for lack of memory. In both cases the bytes stay
+     * counted until they are released.
+     */
     public boolean hold(long bytes) {
         boolean fits = room.hold(bytes, heldBytes.addAndGet(bytes));
         if (!fits) {
@@ -77,12 +86,12 @@ public final class Seat {
         }
     }
 
-    /** Notes a limit that the transport enforces. */
+    /** Counts and logs that the connection has exceeded a limit, such as one that the transport enforces. */
     public void met(Limit limit, String why) {
         room.refusals().note(limit, address, why);
     }
 
-    /** The socket is closed. */
+    /** Frees the slot after the socket has been closed. */
     public void leave() {
         if (late != null) {
             late.cancel(false);
@@ -94,7 +103,7 @@ public final class Seat {
         return address;
     }
 
-    /** Under the lock of the room. The first reason stays. */
+    /** Marks the connection as rejected, unless it already is. The caller must hold the lock of the quota. */
     void turnAway(Limit limit, String why) {
         if (refusal == null) {
             refusal = why;
@@ -102,7 +111,7 @@ public final class Seat {
         }
     }
 
-    /** Under the lock of the room. */
+    /** Clears the rejection of the connection. The caller must hold the lock of the quota. */
     void admit() {
         refusal = null;
     }

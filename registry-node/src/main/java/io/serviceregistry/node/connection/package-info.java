@@ -1,6 +1,7 @@
 /**
- * How much the ports of a node take before anybody knows who calls. Each connection has a seat in a room, and the clients' room
- * leaves the files and the heap that Raft needs. No transport is known here, as Ratis brings a Netty of its own.
+ * Limits on connections, request memory and response memory, which apply before a caller is authenticated. Each connection has a slot in
+ * the quota of its port, and the client quota leaves enough file descriptors and heap for Raft. This package is independent of any
+ * transport, because Ratis uses its own shaded Netty.
  */
 @NullMarked
 package io.serviceregistry.node.connection;

@@ -1,14 +1,17 @@
 package io.serviceregistry.node.door;
 
-/** Told of calls as they end, whichever door they took, so that somebody can count them. Thread-safe; neither blocks nor throws. */
+/**
+ * Receives the outcome of each finished call of any protocol, for metrics. Implementations must be thread-safe, and must neither block nor
+ * throw.
+ */
 public interface CallObserver {
-    /** The outcome of a call that came to what it asked for. */
+    /** The outcome of a successful call. */
     String OK = "OK";
 
-    /** The outcome of a call whose caller went before the answer. */
+    /** The outcome of a call that the client cancelled before the response. */
     String CANCELLED = "CANCELLED";
 
-    /** Counts nothing. */
+    /** An observer that ignores all calls. */
     CallObserver NONE = (door, operation) -> new Operation() {
         @Override
         public void answered(String outcome, long nanos) {}
@@ -18,19 +21,18 @@ public interface CallObserver {
     };
 
     /**
-     * What one operation of one door tells its calls to, the same for the same names. Where calls are many, to be asked for once
-     * and kept.
+     * Returns the recorder for one operation of one protocol, which is the same for equal names. Frequent callers should cache it.
      *
-     * @param operation a method of the schema or a route: one of a number that is known, never what a caller may choose
+     * @param operation an RPC method or HTTP route from a fixed set, never a value that a client can choose
      */
     Operation operation(String door, String operation);
 
-    /** One operation. {@code outcome} is one of the few that there are: {@link #OK}, or the name of what went wrong. */
+    /** Records the calls of one operation. Each {@code outcome} comes from a small fixed set: {@link #OK} or the name of an error. */
     interface Operation {
-        /** A call was answered after so long. */
+        /** Records a completed call and its duration in nanoseconds. */
         void answered(String outcome, long nanos);
 
-        /** A call ended that is open for as long as its caller likes: how long that was says nothing. */
+        /** Records the end of a streaming call. Its duration is not recorded, because the client decides how long it stays open. */
         void closed(String outcome);
     }
 }

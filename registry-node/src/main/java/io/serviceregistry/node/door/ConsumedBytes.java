@@ -10,7 +10,10 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells when the library has read bytes of a stream: it says so to flow control alone, and no frame need come or go then. */
+/**
+ * An HTTP/2 flow controller that notifies a listener when gRPC or Armeria consumes bytes of a stream. Only the flow controller can observe
+ * this, because consuming bytes does not always produce a frame.
+ */
 final class ConsumedBytes implements Http2LocalFlowController {
     private final Http2LocalFlowController flow;
     private final Consumer<Http2Stream> told;

@@ -14,7 +14,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
-/** Netty's TLS with the material of the moment: gRPC is given a context once, and asks it for an engine with each connection. */
+/**
+ * A Netty {@code SslContext} that uses the current certificates for each new connection. gRPC accepts a context only once, but requests a
+ * new engine from it for every connection.
+ */
 public final class CurrentContext extends SslContext {
     private final Supplier<SslContext> current;
 
@@ -34,17 +37,17 @@ public final class CurrentContext extends SslContext {
                 false);
     }
 
-    /** Takes a client's certificate and needs none; {@code protocols} are names of ALPN, the preferred one first. */
+    /** Returns a server context for clients, whose certificates are optional. {@code protocols} are ALPN names in order of preference. */
     public static SslContext forClients(Tls tls, String... protocols) {
         return new CurrentContext(tls::forClients, false, ClientAuth.OPTIONAL, protocols);
     }
 
-    /** Takes nodes of the cluster alone. */
+    /** Returns a server context that accepts only the nodes of this cluster (mTLS). */
     public static SslContext forNodes(Tls tls) {
         return new CurrentContext(tls::forNodes, false, ClientAuth.REQUIRE, "h2");
     }
 
-    /** Dials the node whose id is the channel's authority. */
+    /** Returns a client context for connections to other nodes. The channel's authority must be the id of the expected node. */
     public static SslContext toNodes(Tls tls) {
         return new CurrentContext(tls::forNodes, true, ClientAuth.NONE, "h2");
     }
@@ -60,7 +63,7 @@ public final class CurrentContext extends SslContext {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // abstract all the same, and gRPC asks it for "h2"
+    @SuppressWarnings("deprecation") // deprecated but abstract, and gRPC checks it for "h2"
     public io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
         return current.get().applicationProtocolNegotiator();
     }

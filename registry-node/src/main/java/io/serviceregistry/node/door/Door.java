@@ -4,22 +4,22 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Where callers come in: a server with a protocol of its own. A node has a list of them, which it starts in order and stops step by
- * step, each step for all doors before the next one. Used by one thread at a time.
+ * A server for one protocol, such as gRPC, HTTP or DNS. A node starts its servers in order and stops them in phases, completing each phase
+ * for all servers before the next. Used by one thread at a time.
  */
 public interface Door {
-    /** Listens. */
+    /** Starts listening for connections. */
     void start() throws PortInUseException, IOException;
 
-    /** Tells whoever follows this node's health whether it serves; told as often as one likes. */
+    /** Sets the serving status that the server reports to health checks. May be called repeatedly. */
     default void serving(boolean serving) {}
 
-    /** Tells whoever follows this node's health that it will not serve any more. New calls are refused by the use cases from now on. */
+    /** Permanently reports the node as not serving to health checks. From this point on, the API operations reject new calls. */
     default void stopTaking() {}
 
-    /** Gives the calls under way their time, then ends them. For good. */
+    /** Waits up to the timeout for running calls to finish, then cancels the rest. The server cannot be restarted. */
     default void drain(Duration bound) throws InterruptedException {}
 
-    /** Ends whatever is left, and waits for that within a bound. */
+    /** Closes all remaining calls and connections, and waits up to the timeout for the server to terminate. */
     void close(Duration bound) throws InterruptedException;
 }

@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Gives each connection its seat; to be the first handler of a listening channel. It decides on the thread that accepts: while the
- * other threads are busy with handshakes, sockets would pile up before them uncounted.
+ * Assigns a connection slot to each accepted socket, or closes the socket if none is free. Must be the first handler of the server channel.
+ * Runs on the accept thread, because sockets would otherwise pile up uncounted while the event loops are busy with handshakes.
  */
 public final class Entrance extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<Seat> SEAT = AttributeKey.valueOf(Entrance.class, "SEAT");
@@ -35,7 +35,7 @@ public final class Entrance extends ChannelInboundHandlerAdapter {
                 ? room.enter(from.getAddress())
                 : Optional.empty();
         if (seat.isEmpty()) {
-            connection.unsafe().closeForcibly(); // it has no thread yet that could close it
+            connection.unsafe().closeForcibly(); // not registered with an event loop yet
             return;
         }
         connection.attr(SEAT).set(seat.get());
@@ -47,7 +47,7 @@ public final class Entrance extends ChannelInboundHandlerAdapter {
         @Override
         protected void initChannel(Channel connection) {
             Seat seat = seatOf(connection);
-            // Past all handlers: TLS and HTTP/2 would say goodbye first, and wait.
+            // Close without the pipeline: TLS and HTTP/2 would start a graceful shutdown and wait for it.
             seat.take(connection.eventLoop(), () -> connection.unsafe().close(connection.voidPromise()));
             var unused = connection.closeFuture().addListener(closed -> seat.leave());
         }

@@ -3,11 +3,11 @@ package io.serviceregistry.node.door;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Pairs the constants of an enum of ours with those of the schema, by name: {@code UP} and {@code SOME_PREFIX_UP}. */
+/** Maps the constants of an internal enum to those of a Protobuf enum by name, such as {@code UP} to {@code SOME_PREFIX_UP}. */
 public final class EnumPairs {
     private EnumPairs() {}
 
-    /** Every constant of {@code ours} with its counterpart; fails where there is none. */
+    /** Returns a map from each internal constant to its Protobuf constant. Throws if a Protobuf constant is missing. */
     public static <A extends Enum<A>, B extends Enum<B>> Map<A, B> toSchema(
             Class<A> ours, Class<B> schema, String prefix) {
         Map<A, B> pairs = new EnumMap<>(ours);
@@ -17,7 +17,7 @@ public final class EnumPairs {
         return pairs;
     }
 
-    /** The same pairs the other way round. */
+    /** Returns a map from Protobuf constants to internal constants, the inverse of {@link #toSchema}. */
     public static <A extends Enum<A>, B extends Enum<B>> Map<B, A> fromSchema(
             Class<A> ours, Class<B> schema, String prefix) {
         Map<B, A> pairs = new EnumMap<>(schema);
@@ -25,7 +25,7 @@ public final class EnumPairs {
         return pairs;
     }
 
-    /** The counterpart of a constant that is known to have one. */
+    /** Returns the mapped value of an enum constant, or throws if there is none. */
     public static <A extends Enum<A>, B> B of(Map<A, B> pairs, A constant) {
         B counterpart = pairs.get(constant);
         if (counterpart == null) {

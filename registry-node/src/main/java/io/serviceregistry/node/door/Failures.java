@@ -31,10 +31,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /**
- * What goes wrong, as clients are told, whichever door they use: the one table of errors.
+ * Maps exceptions to the errors that clients receive, for all protocols.
  *
- * <p>Every error has the stable name of its reason; a time where waiting helps; and for writes whether the request was not applied,
- * or nobody knows.
+ * <p>Every error has a stable reason name, and a retry delay if a later retry may succeed. The error of a write also reports whether the
+ * write was not applied or its outcome is unknown.
  */
 public final class Failures {
     public static final String DOMAIN = "registry";
@@ -45,26 +45,29 @@ public final class Failures {
     private static final String PREFIX = "ERROR_REASON_";
     public static final int NO_RETRY = -1;
 
-    /** Whether a call changes anything. */
+    /** Whether a call only reads or may change the state. */
     public enum Kind {
         READ,
         WRITE
     }
 
-    /** An error and what it says beside its reason. */
+    /** The reason, message and metadata of an error, as sent to the client. */
     public record Failure(ErrorReason reason, String message, Map<String, String> metadata) {}
 
-    /** How an error travels; {@code retryMillis} is how long waiting helps, or {@link #NO_RETRY}. */
+    /**
+     * The gRPC status code of an error reason, whether it leaves the outcome of a write unknown, and the suggested retry delay or
+     * {@link #NO_RETRY}.
+     */
     public record Row(Code code, boolean indeterminate, int retryMillis) {}
 
     private Failures() {}
 
-    /** The reason's name as errors carry it. */
+    /** Returns the name of an error reason as clients see it, without the enum prefix. */
     public static String name(ErrorReason reason) {
         return reason.name().substring(PREFIX.length());
     }
 
-    /** What was thrown, without the wrapping of futures. */
+    /** Returns the exception without any {@code CompletionException} or {@code ExecutionException} wrappers. */
     public static Throwable cause(Throwable thrown) {
         Throwable cause = thrown;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
@@ -149,7 +152,7 @@ public final class Failures {
         return new Failure(plainReason(cause), message(cause), staleOnly ? Map.of("stale_reads", "true") : Map.of());
     }
 
-    /** Which state says so: what the header of an answer would have. */
+    /** Returns error metadata that identifies the state that was read, like the header of a successful response. */
     private static Map<String, String> metadata(ReadView from) {
         Map<String, String> metadata = new LinkedHashMap<>();
         metadata.put("revision", Long.toString(from.state().revision()));
@@ -260,7 +263,10 @@ public final class Failures {
         };
     }
 
-    /** Where it was refused, so that a recorded history can be checked against the log; and what the reason holds. */
+    /**
+     * Returns the error metadata of a rejected command: the details of its reason, and its log position, which lets a recorded history be
+     * checked against the log.
+     */
     private static Map<String, String> metadata(RejectedException rejected) {
         Map<String, String> metadata = new LinkedHashMap<>();
         metadata.put("revision", Long.toString(rejected.position().revision()));
@@ -293,7 +299,7 @@ public final class Failures {
         return metadata;
     }
 
-    /** How each reason travels. */
+    /** Returns the status code and retry behavior of an error reason. */
     public static Row row(ErrorReason reason) {
         return switch (reason) {
             case ERROR_REASON_INVALID_FIELD, ERROR_REASON_REQUEST_ID_REUSED, ERROR_REASON_INVALID_PAGE_TOKEN ->
@@ -306,7 +312,7 @@ public final class Failures {
                     ERROR_REASON_MEMBER_NOT_FOUND -> new Row(Code.NOT_FOUND, false, NO_RETRY);
             case ERROR_REASON_UNAUTHENTICATED -> new Row(Code.UNAUTHENTICATED, false, NO_RETRY);
             case ERROR_REASON_PERMISSION_DENIED -> new Row(Code.PERMISSION_DENIED, false, NO_RETRY);
-            // A code at which every client comes back, also one that does not know the reason.
+            // Every client retries on UNAVAILABLE, even if it does not know this reason.
             case ERROR_REASON_PERMISSION_CHANGED -> new Row(Code.UNAVAILABLE, false, 500);
             case ERROR_REASON_INSTANCE_EXISTS, ERROR_REASON_TOKEN_EXISTS ->
                 new Row(Code.ALREADY_EXISTS, false, NO_RETRY);
@@ -321,13 +327,13 @@ public final class Failures {
                     ERROR_REASON_REGISTRY_FULL,
                     ERROR_REASON_TOO_MANY_OVERRIDES,
                     ERROR_REASON_TOO_MANY_GRANTS -> new Row(Code.RESOURCE_EXHAUSTED, false, NO_RETRY);
-            // Outcomes are forgotten as their clients go on.
+            // Deduplication entries are freed as clients acknowledge their responses.
             case ERROR_REASON_TOO_MANY_REQUESTS_REMEMBERED -> new Row(Code.RESOURCE_EXHAUSTED, false, 5_000);
             case ERROR_REASON_DEADLINE_PASSED -> new Row(Code.DEADLINE_EXCEEDED, false, NO_RETRY);
             case ERROR_REASON_INDETERMINATE -> new Row(Code.DEADLINE_EXCEEDED, true, NO_RETRY);
-            // About half an election.
+            // The retry delay is about half the duration of a leader election.
             case ERROR_REASON_NO_LEADER, ERROR_REASON_NO_QUORUM -> new Row(Code.UNAVAILABLE, false, 500);
-            // A full queue empties in about a second; whoever comes back is one of many.
+            // A full queue drains in about a second, and many clients will retry.
             case ERROR_REASON_OVERLOADED -> new Row(Code.RESOURCE_EXHAUSTED, false, 500);
             case ERROR_REASON_NOT_READY -> new Row(Code.UNAVAILABLE, false, 1_000);
             case ERROR_REASON_NOT_FRESH_ENOUGH -> new Row(Code.UNAVAILABLE, false, 200);

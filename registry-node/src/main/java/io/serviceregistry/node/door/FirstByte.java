@@ -10,7 +10,10 @@ import io.serviceregistry.node.tls.Tls;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Tells TLS from plaintext by the first byte of one connection, so that one port takes both, and closes what the mode does not take. */
+/**
+ * Detects TLS or plaintext from the first byte of a connection, so that one port can serve both. Closes a plaintext connection if
+ * {@code tls.mode} does not allow it.
+ */
 public abstract class FirstByte extends ChannelInboundHandlerAdapter {
     private final Handshakes handshakes;
     private final Duration grace;
@@ -20,7 +23,10 @@ public abstract class FirstByte extends ChannelInboundHandlerAdapter {
         this.grace = tls.connectionGrace();
     }
 
-    /** Puts behind this handler what reads the connection from its first byte on: for TLS, an {@link SslHandler}. */
+    /**
+     * Adds the handlers that process the connection from its first byte, after this handler. They must include an {@link SslHandler} if the
+     * connection is encrypted.
+     */
     protected abstract void goOn(ChannelHandlerContext ctx, boolean encrypted);
 
     @Override
@@ -52,8 +58,9 @@ public abstract class FirstByte extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * First through the whole pipeline, so that HTTP/2 says GOAWAY and lets calls finish. Then past it: both libraries would wait for a
-     * call without end, and gRPC does not end a connection for its age once it has said GOAWAY.
+     * Closes the connection gracefully after the given time, so that HTTP/2 sends GOAWAY and lets calls finish, and forcibly after the
+     * grace period. gRPC and Armeria would otherwise wait forever for a long-lived call, and gRPC no longer enforces the maximum connection
+     * age once it has sent GOAWAY.
      */
     private void closeAfter(Channel channel, Duration time) {
         runAfter(channel, time, () -> {

@@ -22,21 +22,23 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads and the limits of a gRPC server. gRPC would run all servers and channels on the same threads, where the handshakes of
- * clients hold up what nodes say to one another. The threads are the process's, as those of the HTTP library are: a call may be
- * answered after its server has stopped.
+ * The event loops and transport limits of a gRPC port. Client and peer ports have separate threads, because with gRPC's shared default
+ * threads, client handshakes would delay traffic between nodes. Like Armeria's, the threads live as long as the process, because a call may
+ * complete after its server has stopped.
  */
 public final class GrpcPort {
     public static final GrpcPort OF_CLIENTS =
             new GrpcPort("grpc", Math.max(2, Runtime.getRuntime().availableProcessors()), 4 << 10);
 
-    /** A thread for each other member. The connections that this node opens to other members use them too. */
+    /**
+     * The transport of the peer port, with one thread for each other member. Outgoing connections to other members use the same threads.
+     */
     public static final GrpcPort OF_NODES = new GrpcPort("peer", 4, 1 << 20);
 
     /**
-     * The window that gRPC begins with. Unless it is set, gRPC tunes it by a ping for each message that comes to a quiet connection
-     * ({@code AbstractNettyHandler.FlowControlPinger}), which doubles the packets of small calls. It still carries 10 MB a second
-     * over a round trip of 100 ms.
+     * The HTTP/2 flow-control window, equal to gRPC's initial default. Setting it disables auto-tuning
+     * ({@code AbstractNettyHandler.FlowControlPinger}), which sends a ping for each message on an idle connection and so doubles the
+     * packets of small calls. The window still allows 10 MB/s at a round-trip time of 100 ms.
      */
     public static final int WINDOW_BYTES = 1 << 20;
 
@@ -51,10 +53,9 @@ public final class GrpcPort {
     };
 
     /**
-     * So much is read of one connection before answers are written and other connections are read: some forty calls of a client,
-     * with TLS a record of up to 16 KB.
-     * Netty would read up to a megabyte first ({@code NioByteUnsafe.read}: 16 times 64 KB). The calls in it take a cold node seconds,
-     * in which no lease of another connection would be renewed.
+     * Maximum bytes read from one connection before the event loop writes responses and serves other connections. On the client port, that
+     * is about 40 calls, or one TLS record of up to 16 KB. By default Netty reads up to a megabyte ({@code NioByteUnsafe.read}: 16 times 64
+     * KB), which takes a cold node seconds to process and delays the lease renewals of other connections.
      */
     private final int turnBytes;
 
@@ -67,7 +68,7 @@ public final class GrpcPort {
         this.working = loops(name + "-port", threads);
     }
 
-    /** Returns the event loop of the calling thread, or null if the thread belongs to neither port. */
+    /** Returns the event loop of the calling thread, or null if the thread is not an event loop of the client or peer port. */
     public static @Nullable Executor currentLoop() {
         return Thread.currentThread() instanceof FastThreadLocalThread
                 ? CURRENT_LOOP.get().orElse(null)
@@ -79,7 +80,10 @@ public final class GrpcPort {
         return working.next();
     }
 
-    /** Headers that never end need no limit of their own: nothing can come between them, so the ping goes unanswered. */
+    /**
+     * Applies the event loops and connection limits to a server builder. An endless header block needs no separate limit: no other frame
+     * can interrupt it, so the keepalive ping times out.
+     */
     @SuppressWarnings("deprecation") // the option has no other name in Netty 4.1
     public NettyServerBuilder limit(NettyServerBuilder server, ConnectionRoom room) {
         PortLimits limits = room.limits();

@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a server of gRPC speak what {@code tls.mode} says. gRPC calls its negotiators internal, and has no other way to take TLS and
- * plaintext at one port; {@code TlsPortsClusterTest} notices when they change.
+ * Lets a gRPC server accept TLS, plaintext or both on one port, according to {@code tls.mode}. Uses gRPC's internal negotiator API, because
+ * there is no public alternative; {@code TlsPortsClusterTest} detects changes to it.
  */
 public final class GrpcTls implements ProtocolNegotiator {
     private final ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
@@ -29,7 +29,7 @@ public final class GrpcTls implements ProtocolNegotiator {
         this.secure = tls.mode().takesTls() ? InternalProtocolNegotiators.serverTls(context) : plain;
     }
 
-    /** A server at this listener; {@code around} may put something of its own before the negotiation. */
+    /** Returns a gRPC server builder for the listener. {@code around} may wrap the TLS negotiator to install its own handlers first. */
     public static NettyServerBuilder server(
             GrpcPort port, Listener listener, SslContext context, UnaryOperator<ProtocolNegotiator> around) {
         Tls tls = listener.tls();
@@ -69,7 +69,7 @@ public final class GrpcTls implements ProtocolNegotiator {
             this.http2 = http2;
         }
 
-        /** gRPC begins the negotiation before any byte has come; who goes on with it is not known yet. */
+        /** Holds back gRPC's negotiation event, which fires before the first byte shows whether the connection uses TLS. */
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof ProtocolNegotiationEvent) {

@@ -13,7 +13,7 @@ import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Says where an answer comes from and which state it reflects. Any thread. */
+/** Builds the {@code ResponseHeader}, which identifies the responding node and the state that the response reflects. Thread-safe. */
 public final class HeaderMapper {
     private static final Map<Role, NodeRole> ROLES = EnumPairs.toSchema(Role.class, NodeRole.class, "NODE_ROLE_");
 
@@ -21,14 +21,13 @@ public final class HeaderMapper {
     private final ConsensusView consensus;
     private final LongSupplier foundingId;
 
-    /** Of a node. */
     public HeaderMapper(Cluster cluster, ConsensusView consensus, LongSupplier foundingId) {
         this.cluster = cluster;
         this.consensus = consensus;
         this.foundingId = foundingId;
     }
 
-    /** For a write. */
+    /** Returns the response header for a write that was applied at the given log position. */
     public ResponseHeader of(Position position) {
         return here().setRevision(position.revision())
                 .setLogIndex(position.logIndex())
@@ -37,7 +36,7 @@ public final class HeaderMapper {
                 .build();
     }
 
-    /** For a read. */
+    /** Returns the response header for a read, including the age of the data if it is known. */
     public ResponseHeader of(ReadView from) {
         ResponseHeader.Builder header = at(here(), from.state());
         from.ageMillis().ifPresent(header::setAgeMillis);
@@ -47,12 +46,12 @@ public final class HeaderMapper {
         return header.build();
     }
 
-    /** For a state. */
+    /** Returns the response header for the state in the given view. */
     public ResponseHeader of(CatalogView view) {
         return at(here(), StatePoint.of(view)).build();
     }
 
-    /** For what a node says of itself. */
+    /** Returns the response header for a node status, which may be that of another node. */
     public ResponseHeader of(NodeStatus status) {
         return at(header(status.nodeId(), status.role(), status.leaderId()), status.state())
                 .build();

@@ -13,7 +13,10 @@ import io.serviceregistry.node.connection.Limit;
 import io.serviceregistry.node.connection.Seat;
 import java.nio.charset.StandardCharsets;
 
-/** Tells the seat of a connection what HTTP/2 sees: the greeting, and the floods for which the library ends it. */
+/**
+ * Reports HTTP/2 events to the slot of a connection: the first SETTINGS frame, which completes the handshake, and any GOAWAY sent because
+ * the client floods the server.
+ */
 public final class Http2Seat extends Http2FrameListenerDecorator {
     private final Http2ConnectionHandler http2;
     private boolean greeted;

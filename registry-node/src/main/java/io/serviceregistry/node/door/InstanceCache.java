@@ -26,7 +26,7 @@ public final class InstanceCache<K, V> {
     private final ToIntFunction<V> bytes;
     private volatile SoftReference<TwoGenerations<K, Entry<V>>> entries = new SoftReference<>(null);
 
-    /** {@code bytes} estimates the size of a value. */
+    /** Creates an empty cache. {@code bytes} estimates the size of a cached value. */
     public InstanceCache(long maxGenerationBytes, ToIntFunction<V> bytes) {
         this.maxGenerationBytes = maxGenerationBytes;
         this.bytes = bytes;
@@ -51,7 +51,10 @@ public final class InstanceCache<K, V> {
         return generations().size();
     }
 
-    /** If two threads find none, the entries of one are lost, which only costs another encoding. */
+    /**
+     * Returns the cache, and recreates it if it was garbage collected. If two threads race here, the entries of one are lost and are
+     * encoded again later.
+     */
     private TwoGenerations<K, Entry<V>> generations() {
         TwoGenerations<K, Entry<V>> generations = entries.get();
         if (generations == null) {

@@ -18,27 +18,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where and how a server listens, and the key that says so.
+ * The settings of one listening port: its bind address, TLS, connection quota and trusted proxies.
  *
- * @param key named when the address cannot be had
+ * @param key the configuration key of the address, for error messages if it cannot be bound
  */
 public record Listener(String key, InetSocketAddress address, Tls tls, ConnectionRoom room, TrustedProxies proxies) {
-    /** A listener that trusts no proxy. */
+    /** Creates a listener that trusts no proxy. */
     public Listener(String key, InetSocketAddress address, Tls tls, ConnectionRoom room) {
         this(key, address, tls, room, TrustedProxies.NONE);
     }
 
-    /** For the clients of a node. */
+    /** Returns the listener of the gRPC port for clients. */
     public static Listener forClients(NodeConfig config, Tls tls, Rooms rooms) {
         return of(config, tls, rooms.clients(), "grpc", config.self().grpc());
     }
 
-    /** For the clients of a node by HTTP, if it takes any. */
+    /** Returns the listener of the HTTP port, or empty if the node has no HTTP address. */
     public static Optional<Listener> forHttp(NodeConfig config, Tls tls, Rooms rooms) {
         return config.self().http().map(http -> of(config, tls, rooms.clients(), "http", http));
     }
 
-    /** For the clients of a door with a port of its own, on the host at which the node takes its other clients. */
+    /** Returns the listener of a protocol that has a dedicated port. It binds to the same host as the node's other client ports. */
     public static Listener forDoor(NodeConfig config, DoorConfig door, Tls tls, Rooms rooms) {
         Address bound = config.bind(config.self().http().orElse(config.self().grpc()));
         return new Listener(
@@ -49,7 +49,7 @@ public record Listener(String key, InetSocketAddress address, Tls tls, Connectio
                 config.proxies());
     }
 
-    /** For the other nodes. */
+    /** Returns the listener of the peer port, which other nodes connect to. */
     public static Listener forPeers(NodeConfig config, Tls tls, Rooms rooms) {
         return of(config, tls, rooms.peer(), "peer", config.self().peer());
     }
@@ -84,17 +84,17 @@ public record Listener(String key, InetSocketAddress address, Tls tls, Connectio
                 config.proxies());
     }
 
-    /** Starts a server. */
+    /** An action that starts a server. */
     public interface Start {
-        /** Returns once it listens. */
+        /** Starts the server, and returns once it is listening. */
         void run() throws IOException;
     }
 
     /**
-     * Starts a server that listens here.
+     * Starts a server on this address, and translates bind failures.
      *
-     * @throws PortInUseException when another process does
-     * @throws IOException when the address cannot be had otherwise; the message names the key and the address
+     * @throws PortInUseException if another process listens on the address
+     * @throws IOException if binding fails for another reason; the message includes the configuration key and address
      */
     public void listen(Start server) throws PortInUseException, IOException {
         try {
@@ -108,7 +108,10 @@ public record Listener(String key, InetSocketAddress address, Tls tls, Connectio
         }
     }
 
-    /** Fails as {@link #listen} would if a server started now. Accepts no connection, and does not reserve the port. */
+    /**
+     * Checks that the address can be bound, and otherwise throws as {@link #listen} would. Accepts no connection, and does not reserve the
+     * port.
+     */
     public void requireFree() throws PortInUseException, IOException {
         listen(() -> {
             try (Socket probe = new Socket(Proxy.NO_PROXY)) {

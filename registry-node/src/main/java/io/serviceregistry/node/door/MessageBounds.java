@@ -2,14 +2,17 @@ package io.serviceregistry.node.door;
 
 import io.netty.buffer.ByteBuf;
 
-/** Where the messages of one gRPC stream end: each has a flag and four bytes of length before it. */
+/** Tracks the message boundaries in one gRPC stream. Each message starts with a flag byte and a four-byte length. */
 final class MessageBounds {
     private static final int PREFIX_BYTES = 5;
 
     private long come;
     private long length;
 
-    /** How much has come of a message that is not whole after these bytes, which stay unread. */
+    /**
+     * Scans the data without consuming it, and returns the number of bytes received of the last message if that message is incomplete, or
+     * 0.
+     */
     long unfinishedAfter(ByteBuf data) {
         int at = data.readerIndex();
         while (at < data.writerIndex()) {

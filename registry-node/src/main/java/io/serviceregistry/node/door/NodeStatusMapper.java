@@ -13,7 +13,7 @@ import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a node says of itself, to the public schema and, from another node, back. */
+/** Converts a node's status to the {@code StatusResponse} of the public API, and parses the responses of other nodes. */
 public final class NodeStatusMapper {
     private static final Map<NodeRole, Role> ROLES = EnumPairs.fromSchema(Role.class, NodeRole.class, "NODE_ROLE_");
 
@@ -89,7 +89,7 @@ public final class NodeStatusMapper {
         return closed ? AccessMode.ACCESS_MODE_CLOSED : AccessMode.ACCESS_MODE_OPEN;
     }
 
-    /** A node that knows no levels says none, and is at the first. */
+    /** Returns the reported feature level, or the first level for an old node that reports none. */
     public static int levelOf(int said) {
         return Math.max(FeatureLevel.FIRST, said);
     }

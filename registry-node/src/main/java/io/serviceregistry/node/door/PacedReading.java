@@ -9,11 +9,13 @@ import io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads no further from a caller who sends and takes no answers; to stand before TLS in his pipeline. Each ping, setting or malformed
- * frame is answered, and the HTTP library keeps any number of such answers. So does TLS at both ports, with its answers to requests for new
- * keys (RFC 8446, 4.6.3). Whether they are taken is told by an empty write, which is done when all before it is.
+ * Stops reading from a client that keeps sending but does not read. Must precede the TLS handler in the pipeline. Every ping, SETTINGS
+ * frame or malformed frame gets a reply, and Armeria buffers those replies without limit. So does TLS on both client ports, for replies to
+ * key update requests (RFC 8446, 4.6.3). An empty write detects whether the client reads, because it completes only after all earlier
+ * writes.
  *
- * <p>It closes nothing, and how long the node takes for an answer plays no part. {@link UntakenBytes} ends who never reads again.
+ * <p>This handler closes nothing, and is not affected by how long the node takes to respond. {@link UntakenBytes} closes the connection if
+ * the client never reads again.
  */
 public final class PacedReading extends ChannelDuplexHandler {
     private static final int STEP_BYTES = 32 << 10;
@@ -37,7 +39,10 @@ public final class PacedReading extends ChannelDuplexHandler {
         }
     }
 
-    /** Switching {@code autoRead} off is not enough: TLS and HTTP/2 then ask for more by themselves. */
+    /**
+     * Suppresses read requests while reading is paused. Disabling {@code autoRead} is not enough, because the TLS and HTTP/2 handlers then
+     * request reads themselves.
+     */
     @Override
     public void read(ChannelHandlerContext ctx) {
         if (!paused) {
@@ -47,7 +52,7 @@ public final class PacedReading extends ChannelDuplexHandler {
 
     private void pauseUntil(ChannelFuture taken, ChannelHandlerContext ctx) {
         ChannelConfig config = ctx.channel().config();
-        boolean wasOn = config.isAutoRead(); // else the HTTP library has switched it off, and will switch it on
+        boolean wasOn = config.isAutoRead(); // if off, Armeria disabled it and will enable it again
         paused = true;
         config.setAutoRead(false);
         taken.addListener(done -> {
@@ -55,7 +60,7 @@ public final class PacedReading extends ChannelDuplexHandler {
             if (wasOn) {
                 config.setAutoRead(true);
             }
-            ctx.read(); // for whoever has asked meanwhile
+            ctx.read(); // replaces any read that was suppressed during the pause
         });
     }
 }

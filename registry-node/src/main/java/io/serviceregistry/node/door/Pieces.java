@@ -4,15 +4,18 @@ import java.util.LinkedList;
 import java.util.Queue;
 
 /**
- * The frames in which the latest bytes of a request came, and what they cost. The libraries keep each frame or chunk as objects of its own,
- * so a body that comes byte by byte takes a hundred times its size. Not thread-safe.
+ * Estimates the memory used by the buffered fragments (frames or chunks) of one request. gRPC and Armeria keep separate objects for each
+ * fragment, so a body that arrives byte by byte takes a hundred times its size. Not thread-safe.
  */
 public final class Pieces {
-    /** Above what the objects around a piece take, so that a piece takes less than twice what is counted. */
+    /**
+     * Minimum number of bytes counted for a fragment. It exceeds the object overhead of a fragment, so the real memory use is less than
+     * twice the counted size.
+     */
     private static final int LEAST_BYTES = 256;
 
     /**
-     * gRPC joins up to a thousand pieces below this size into one array, which stays until its last byte is read
+     * gRPC coalesces up to 1,000 fragments below this size into one array, which is retained until its last byte is read
      * ({@code CompositeReadableBuffer.coalesceTailSmallBuffers}).
      */
     private static final int JOINED_BELOW_BYTES = 1 << 10;
@@ -20,16 +23,19 @@ public final class Pieces {
     private static final int MAX_JOINED_BYTES = 1_000 * JOINED_BELOW_BYTES;
 
     @SuppressWarnings(
-            "JdkObsolete") // an ArrayDeque would keep its largest array, uncounted, for as long as the stream lives
+            "JdkObsolete") // an ArrayDeque would retain its largest array, uncounted, until the stream closes
     private final Queue<Integer> sizes = new LinkedList<>();
 
     private long bytes;
     private long cost;
 
-    /** Of the small pieces right before the first of {@link #sizes}. */
+    /**
+     * Total size of the consumed small fragments that directly precede the first entry of {@link #sizes}. gRPC may still retain them in a
+     * coalesced array.
+     */
     private int joined;
 
-    /** What counts for one piece of this size. */
+    /** Returns the number of bytes to count for a fragment of the given size. */
     public static int costOf(int bytes) {
         return bytes == 0 ? 0 : Math.max(bytes, LEAST_BYTES);
     }
@@ -40,7 +46,10 @@ public final class Pieces {
         cost += costOf(size);
     }
 
-    /** Forgets the pieces that have none of the last {@code kept} bytes, and returns the cost of the others: one byte keeps its piece. */
+    /**
+     * Drops the fragments that contain none of the last {@code kept} bytes, and returns the memory cost of the rest. A single unread byte
+     * retains its whole fragment.
+     */
     long keepLast(long kept) {
         while (!sizes.isEmpty() && bytes - sizes.element() >= kept) {
             int size = sizes.remove();

@@ -2,7 +2,10 @@ package io.serviceregistry.node.door;
 
 import java.net.SocketAddress;
 
-/** An address at which this node should listen is taken. The message names it and the key that sets it, in one line. */
+/**
+ * Thrown if another process listens on an address that this node needs. The one-line message includes the address and its configuration
+ * key.
+ */
 public final class PortInUseException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +14,7 @@ public final class PortInUseException extends Exception {
     }
 
     private static String text(SocketAddress address) {
-        // An address that was a number has no name before the slash.
+        // For an IP literal, toString has an empty host name followed by a slash.
         String text = address.toString();
         return text.startsWith("/") ? text.substring(1) : text;
     }

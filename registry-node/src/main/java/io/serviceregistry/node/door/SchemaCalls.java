@@ -9,45 +9,52 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods of the public schema, called by their descriptors: for a door that is derived from the schema, so that requests and
- * answers are mapped in one place whichever door they take. Each is told who calls it. Thread-safe, never blocks.
+ * Invokes the methods of the public API by their Protobuf descriptors. Lets a protocol that is derived from the schema, such as REST, reuse
+ * the request and response mapping of the gRPC services. Thread-safe, and never blocks.
  */
 public interface SchemaCalls {
-    /** An empty request of a method. */
+    /** Returns an empty request builder for the method. */
     Message.Builder request(MethodDescriptor method);
 
     /**
-     * Calls a method that answers once; completes exceptionally with what {@link Failures} describes. An answer is small until it is asked
-     * for as a message, which takes many times as much: whoever does that on a few threads has few of them at a time.
+     * Calls a unary method. The future fails with an exception that {@link Failures} can describe. The response stays in its compact
+     * encoding until the supplier is called; the parsed message is many times larger, so call the supplier on a small thread pool to bound
+     * memory use.
      */
     CompletableFuture<Supplier<Message>> call(
             Caller from, Reservation reservation, MethodDescriptor method, Message request);
 
-    /** Calls a method that answers with a stream. What it throws, and what ends it, is told to the reader. */
+    /** Calls a server-streaming method. Errors are reported to the reader instead of being thrown. */
     Stream open(Caller from, Reservation reservation, MethodDescriptor method, Message request, Reader reader);
 
-    /** The way from a stream to who reads it. Called by one thread at a time; must not block. */
+    /** Receives the responses of a streaming call. Its methods are called by one thread at a time, and must not block. */
     interface Reader {
-        /** True when it can take more; at most one message is sent beyond. When it turns true again, {@link Stream#ready} is called. */
+        /**
+         * Returns whether the reader can accept more messages. At most one more is sent after it returns false. The reader must call
+         * {@link Stream#ready} when it becomes ready again.
+         */
         boolean isReady();
 
         void next(Message message);
 
-        /** The same, of a message that is small until it is asked for. */
+        /** Receives a message that stays in its compact encoding until the supplier is called. */
         default void next(Supplier<Message> message) {
             next(message.get());
         }
 
-        /** Nothing more will be sent; null when the stream is complete, else what {@link Failures} describes. */
+        /**
+         * Called after the last message. The cause is null if the stream completed normally, and otherwise an exception that
+         * {@link Failures} can describe.
+         */
         void end(@Nullable Throwable cause);
     }
 
-    /** A stream under way. Its methods are called by one thread at a time. */
+    /** The handle of a running streaming call. Its methods must be called by one thread at a time. */
     interface Stream {
-        /** The reader can take more. */
+        /** Signals that the reader can accept more messages. */
         void ready();
 
-        /** The reader is gone; nothing is sent any more. */
+        /** Cancels the call. No further messages are sent to the reader. */
         void cancel();
     }
 }

@@ -4,7 +4,10 @@ import io.serviceregistry.node.config.TlsMode;
 import io.serviceregistry.node.tls.TlsStatus;
 import java.util.Map;
 
-/** How a node uses TLS, to the public schema and back. A node that says nothing knows no TLS. */
+/**
+ * Converts a node's TLS status to and from the message of the public API. A missing mode, from a release without TLS support, is read as
+ * {@code OFF}.
+ */
 final class TlsStatusMapper {
     private static final String PREFIX = "TLS_MODE_";
     private static final Map<TlsMode, io.serviceregistry.proto.v1.TlsMode> TO_SCHEMA =

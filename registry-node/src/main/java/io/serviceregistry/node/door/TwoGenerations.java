@@ -6,15 +6,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values by key, bounded: when the newer of two generations is full it becomes the older, and the older is dropped. What is still
- * asked for moves to the newer one. Thread-safe, and no reader waits for another.
+ * A size-bounded cache with two generations. When the newer generation is full, it replaces the older one, which is dropped. Callers move
+ * the entries that they still use to the newer generation. Thread-safe, and reads never block.
  *
- * <p>Whether a value is still right is for its owner to say: values are found by key alone.
+ * <p>The cache never invalidates entries, so callers must check whether a value is still current.
  */
 public final class TwoGenerations<K, V> {
     private static final class Generation<K, V> {
         final Map<K, V> values = new ConcurrentHashMap<>();
-        /** Of all that was ever put: what is replaced counts again, and the turn comes sooner. */
+        /**
+         * Total size of all values put into this generation. A replaced value stays counted, which only makes the generation fill sooner.
+         */
         final AtomicLong bytes = new AtomicLong();
     }
 
@@ -22,22 +24,22 @@ public final class TwoGenerations<K, V> {
     private volatile Generation<K, V> newer = new Generation<>();
     private volatile Generation<K, V> older = new Generation<>();
 
-    /** {@code maxBytes} bounds each of the two, but for the value that fills it. */
+    /** Creates an empty cache. Each generation holds up to {@code maxBytes}, plus the value that fills it. */
     public TwoGenerations(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** The value of a key in the newer generation. */
+    /** Returns the value of the key in the newer generation, or null if there is none. */
     public @Nullable V newer(K key) {
         return newer.values.get(key);
     }
 
-    /** The value of a key in the older generation; whoever goes on using it puts it again. */
+    /** Returns the value of the key in the older generation, or null if there is none. Put the value again to keep it cached. */
     public @Nullable V older(K key) {
         return older.values.get(key);
     }
 
-    /** Puts a value that takes so many bytes into the newer generation, in place of the former one. */
+    /** Puts a value of the given size into the newer generation, replacing any previous value of the key. */
     public void put(K key, V value, long bytes) {
         Generation<K, V> generation = newer;
         generation.values.put(key, value);
@@ -46,7 +48,7 @@ public final class TwoGenerations<K, V> {
         }
     }
 
-    /** How many values there are. */
+    /** Returns the number of entries in both generations. */
     public int size() {
         return newer.values.size() + older.values.size();
     }

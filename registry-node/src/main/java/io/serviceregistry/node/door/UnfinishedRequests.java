@@ -22,21 +22,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resets requests of one HTTP/2 connection that come too slowly, or for whose parts there is no room. Flow control does not bound them:
- * the libraries gather a request while they open the window again, so a thousand streams could hold a megabyte each.
+ * Resets the requests of one HTTP/2 connection that arrive too slowly or exceed the request memory limit. Flow control does not bound their
+ * memory, because gRPC and Armeria reopen the window while they buffer a request, so 1,000 streams could hold a megabyte each.
  *
- * <p>Whole messages count as well until the library reads them, also after the end of their request. A stream whose answers are not taken
- * asks for no more of them, and gRPC opens the window of the connection regardless.
+ * <p>Complete messages also count until the server reads them, even after the end of their request. A call whose responses are unread stops
+ * requesting messages, but gRPC still reopens the connection window.
  *
- * <p>Confined to the thread of the connection. It looks now and then, as a timer for each call would cost every call.
+ * <p>Confined to the event loop of the connection. Timeouts are checked periodically, to avoid the cost of a timer per call.
  */
 public final class UnfinishedRequests extends Http2FrameListenerDecorator {
     private static final int LOOKS = 3;
 
-    /** Counted for a stream beside its headers, so that empty ones are not without number. */
+    /** Bytes counted for each stream in addition to its headers, so that the number of empty streams is bounded too. */
     private static final int STREAM_BYTES = 2 << 10;
 
-    /** Less for a stream of messages: behind a proxy a whole fleet has one each. */
+    /**
+     * Bytes counted for each client-streaming call. Lower than for other streams, because a proxy may carry one such call for each client
+     * of a whole fleet.
+     */
     private static final int ENDLESS_STREAM_BYTES = 512;
 
     private final Http2ConnectionHandler http2;
@@ -45,28 +48,28 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
     private final Map<Integer, Request> byStream = new HashMap<>();
 
     private static final class Request {
-        /** Of a stream of messages, which has all the time it likes. */
+        /** Tracks the messages of a client-streaming call, which has no request timeout. Null for other requests. */
         @Nullable
         MessageBounds messages;
 
         final Pieces pieces = new Pieces();
         long headerBytes;
 
-        /** Of a message or a body that is not whole. */
+        /** Bytes received of the incomplete message or request body. */
         long unfinished;
 
-        /** What the library has not asked for yet. */
+        /** Bytes received that gRPC or Armeria has not consumed yet. */
         long unread;
 
-        /** What the seat holds beside the headers: follows {@link #kept}. */
+        /** Bytes reserved in the connection slot besides the headers. Updated to match {@link #kept}. */
         long bytes;
 
         boolean ended;
         int looks;
 
         /**
-         * The cost of the frames that the library keeps. Not by the sum: gRPC stops between two messages, so what is unread has the
-         * unfinished one in it.
+         * Returns the memory cost of the frames that gRPC or Armeria retains. Uses the maximum instead of the sum, because gRPC stops
+         * reading between two messages, so the unread bytes include the incomplete message.
          */
         long kept() {
             return pieces.keepLast(Math.max(unfinished, unread));
@@ -80,7 +83,7 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
         this.endless = endless;
     }
 
-    /** Begins to watch; {@code endless} knows the paths to which callers send streams of gRPC messages. */
+    /** Installs the limiter on a connection. {@code endless} matches the paths of client-streaming gRPC methods. */
     public static void limit(Channel connection, Http2ConnectionHandler http2, Predicate<CharSequence> endless) {
         UnfinishedRequests requests = new UnfinishedRequests(http2, Entrance.seatOf(connection), endless);
         http2.decoder().frameListener(requests);
@@ -98,7 +101,7 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
         connection.closeFuture().addListener(closed -> looks.cancel(false));
     }
 
-    /** Netty's decoder calls this form for all headers. */
+    /** Starts tracking a request, or completes it on trailers. Netty's decoder calls this overload for all HEADERS frames. */
     @Override
     public void onHeadersRead(
             ChannelHandlerContext ctx,
@@ -130,7 +133,7 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
     public int onDataRead(ChannelHandlerContext ctx, int stream, ByteBuf data, int padding, boolean end)
             throws Http2Exception {
         if (!end && !data.isReadable()) {
-            return padding; // gRPC would keep each until a byte follows, and neither a window nor the room counts them
+            return padding; // drop it: gRPC would retain empty frames, and no limit counts them
         }
         ByteBuf own = alone(data);
         Request request = byStream.get(stream);
@@ -138,12 +141,13 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
             return super.onDataRead(ctx, stream, own, padding, end);
         }
         request.pieces.add(own.readableBytes());
-        request.unread += own.readableBytes(); // the library may tell of reading before it returns
+        request.unread += own.readableBytes(); // first, because the delegate may consume bytes before it returns
         request.unfinished = request.messages == null
                 ? request.unfinished + own.readableBytes()
                 : request.messages.unfinishedAfter(own);
         int consumed = super.onDataRead(ctx, stream, own, padding, end);
-        // Afterwards, so that what the library reads at once needs no room. It may have closed the stream.
+        // Count after delegating, so that bytes consumed immediately need no reservation. The delegate may have closed
+        // the stream.
         if (byStream.containsKey(stream)) {
             request.unread = unconsumed(http2.connection().stream(stream)) - consumed;
             if (end) {
@@ -156,14 +160,17 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
     }
 
     /**
-     * A frame is a slice of the buffer into which it was read, and gRPC keeps the slice ({@code NettyServerStream.inboundDataReceived}).
-     * One byte between frames that nobody keeps would so hold kilobytes of direct memory. The copy is on the heap, and needs no release.
+     * Copies a frame to the heap, where it needs no release. A frame is a slice of its read buffer, and gRPC retains the slice
+     * ({@code NettyServerStream.inboundDataReceived}), so a one-byte frame could otherwise pin kilobytes of direct memory.
      */
     private static ByteBuf alone(ByteBuf frame) {
         return Unpooled.wrappedBuffer(ByteBufUtil.getBytes(frame));
     }
 
-    /** An ordinary call has not begun to read yet, and is not refused for that: it counts if it is more than a stream takes anyway. */
+    /**
+     * Handles the end of a request. An ordinary call has not read its request yet and must not be rejected for that, so the data stays
+     * counted only if it exceeds the fixed cost of a stream.
+     */
     private void ended(int stream, Request request) throws Http2Exception {
         request.unfinished = 0;
         if (request.kept() <= STREAM_BYTES) {
@@ -184,7 +191,10 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
         }
     }
 
-    /** What has come and is not read; whether the window has been opened again for what is read plays no part. */
+    /**
+     * Returns the bytes of a stream that were received but not consumed, whether or not a window update has been sent for the consumed
+     * ones.
+     */
     private long unconsumed(Http2Stream stream) {
         return http2.decoder().flowController().unconsumedBytes(stream);
     }

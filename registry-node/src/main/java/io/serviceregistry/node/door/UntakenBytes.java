@@ -12,21 +12,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes one connection once nobody takes its bytes any more; to be the first handler of its pipeline.
+ * Closes a connection whose client has stopped reading. Must be the first handler of the pipeline.
  *
- * <p>Whatever ends, ends behind the bytes before it: the reset of a call, and the connection itself, to which HTTP/2 says goodbye. A reader
- * who has frozen takes none of them, and TCP asks him for ever. He would keep his answers and his connection for as long as he is there.
+ * <p>A stream reset or GOAWAY is queued behind all earlier data, so it never reaches a frozen client, and TCP keeps probing that client
+ * forever. Without this handler, the client would hold its responses and its connection indefinitely.
  *
- * <p>Whether bytes are taken is told by an empty write, which is done when all before it is. {@link #reset} and {@link #behind} are
- * thread-safe.
+ * <p>An empty write detects whether the client reads, because it completes only after all earlier writes. {@link #reset} and
+ * {@link #behind} are thread-safe.
  */
 public final class UntakenBytes extends ChannelInboundHandlerAdapter {
-    /** As long as a watch may take nothing. */
+    /** Maximum time that pending writes may stay unread before the connection is closed. Equal to the stall timeout of a watch. */
     static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /**
-     * For a reset to leave, before which there are some 64 KiB, and what the system wants to be rid of before it takes more: a third of its
-     * buffer of 4 MB at most.
+     * Maximum time to flush a stream reset. About 64 KiB are queued before it, and the kernel accepts more data only after it has sent a
+     * third of its socket buffer of up to 4 MB.
      */
     static final Duration TO_RESET = Duration.ofSeconds(5);
 
@@ -49,15 +49,18 @@ public final class UntakenBytes extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * A call was reset, and what is kept for it is needed: there is little time for that to leave.
+     * Flushes the reset of a call whose memory is needed urgently, and closes the connection if that takes longer than {@link #TO_RESET}.
      *
-     * @return done when it has, or the connection is closed
+     * @return a future that completes when the reset is written or the connection is closed
      */
     public ChannelFuture reset() {
         return taken(Objects.requireNonNull(network, "a connection"), TO_RESET);
     }
 
-    /** Done when all that is written by now has left, or the connection is closed. Unlike {@link #reset}, it hurries nobody. */
+    /**
+     * Returns a future that completes when all pending writes are flushed or the connection is closed. Unlike {@link #reset}, it sets no
+     * timeout.
+     */
     public ChannelFuture behind() {
         return Objects.requireNonNull(network, "a connection").writeAndFlush(Unpooled.EMPTY_BUFFER);
     }

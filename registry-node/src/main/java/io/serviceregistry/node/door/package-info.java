@@ -1,4 +1,7 @@
-/** What all doors of a node have in common: where they listen, how they say that they cannot, and how much they keep for whom. */
+/**
+ * Code that the protocol servers share: the server lifecycle, the mapping of exceptions to API errors, Protobuf mappers, and caches of
+ * encoded instances.
+ */
 @NullMarked
 package io.serviceregistry.node.door;
 

@@ -23,7 +23,7 @@ import io.serviceregistry.proto.v1.SetGrantResponse;
 import io.serviceregistry.proto.v1.WhoAmIRequest;
 import io.serviceregistry.proto.v1.WhoAmIResponse;
 
-/** The door of {@link Granting} and {@link ServiceHistory}. */
+/** Serves the gRPC {@code AccessService} by calling {@link Granting} and {@link ServiceHistory}. */
 public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImplBase {
     private final Granting granting;
     private final ServiceHistory history;

@@ -14,7 +14,9 @@ import io.serviceregistry.proto.v1.SetGrantRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Grants and the history, from and to the public schema. No hash goes out. */
+/**
+ * Converts grants and service history entries to and from the messages of the public API. Token hashes are never included in a response.
+ */
 final class AccessMapper {
     private AccessMapper() {}
 

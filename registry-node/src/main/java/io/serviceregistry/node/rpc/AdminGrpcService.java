@@ -54,7 +54,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** The door of {@link Administration}. */
+/** Serves the gRPC {@code AdminService} by calling {@link Administration}. */
 public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBase {
     private static final Map<ClusterEvent.Kind, ClusterEventKind> EVENTS =
             EnumPairs.toSchema(ClusterEvent.Kind.class, ClusterEventKind.class, "CLUSTER_EVENT_KIND_");
@@ -68,9 +68,9 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     private final HeaderMapper headers;
 
     /**
-     * The door of a node.
+     * Creates the service.
      *
-     * @param backupThreads each writes one backup; refuses one that it has no thread for
+     * @param backupThreads runs one task per streamed backup, and rejects the task if no thread is free
      */
     public AdminGrpcService(
             Administration administration,
@@ -280,7 +280,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                 cluster.id(), consensus.nodeId(), backups.version(), backups.wallMillis(), peerAddresses);
         try {
             backupThreads.execute(() -> stream.write(from.view(), origin, headers.of(from)));
-        } catch (RejectedExecutionException | OutOfMemoryError e) { // the latter of a pool that can start no thread
+        } catch (RejectedExecutionException | OutOfMemoryError e) { // OutOfMemoryError: no thread could be started
             stream.fail(new BackupRefusedException("as many backups as may be are under way on this node"));
         }
     }

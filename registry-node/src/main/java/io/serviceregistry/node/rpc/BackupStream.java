@@ -19,14 +19,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One backup on its way: written by a thread of its own, which waits while the caller takes nothing. What is buffered is one part,
- * and what gRPC buffers for a call.
+ * Streams one backup to a gRPC client. Runs on a dedicated thread, which blocks while the client is not reading. Buffers one chunk in
+ * addition to gRPC's own buffer for the call.
  */
 final class BackupStream {
-    /** What one response holds at most. */
+    /** Maximum number of backup bytes in one response message. */
     static final int PART_BYTES = 1 << 16;
 
-    /** It holds on to an old state of everything meanwhile. */
+    /**
+     * How long to wait for a client that is not reading. Limited because a running backup keeps an old copy of the whole state in memory.
+     */
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final ServerCallStreamObserver<BackupResponse> caller;
@@ -38,7 +40,7 @@ final class BackupStream {
         this.patience = patience;
     }
 
-    /** Prepares to write to a caller; called in the method that begins the call. */
+    /** Creates a backup stream for the call. Must be called from the gRPC service method, before it returns. */
     static BackupStream to(ServerCallStreamObserver<BackupResponse> caller) {
         return to(caller, PATIENCE);
     }
@@ -54,23 +56,23 @@ final class BackupStream {
         notifyAll();
     }
 
-    /** Writes the whole backup, and ends the call. Blocks for as long as the caller takes to read it. */
+    /** Writes the whole backup and closes the call. Blocks for as long as the client takes to read it. */
     void write(CatalogView view, BackupOrigin origin, ResponseHeader from) {
         header = from;
         try {
-            // Does not close what it writes to: whoever fails in between must not look like whoever is done.
+            // Not closed on failure, so that a partial backup cannot be mistaken for a complete one.
             OutputStream parts = new BufferedOutputStream(new Parts(), PART_BYTES);
             BackupFile.write(view, origin, parts);
             parts.flush();
             caller.onCompleted();
         } catch (GoneException e) {
-            return; // nobody is there to be told
+            return; // the client cancelled, so no error is sent
         } catch (IOException | RuntimeException e) {
             fail(e);
         }
     }
 
-    /** Ends the call with an error. */
+    /** Closes the call with an error status. */
     void fail(Throwable failure) {
         caller.onError(UnaryCall.error(failure, Kind.READ));
     }
@@ -92,16 +94,16 @@ final class BackupStream {
                 Thread.currentThread().interrupt();
                 throw new NotServingException(NotServingException.Reason.STOPPING, "the node is stopping");
             }
-            left -= step; // woken early it waits a little less: woken, it mostly goes on
+            left -= step; // an early wakeup shortens the timeout, but usually means that the call is ready
         }
     }
 
-    /** The caller has gone. */
+    /** Thrown if the client has cancelled the backup call. */
     private static final class GoneException extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Makes a response of each part. */
+    /** Sends each chunk of the backup as one response message. */
     private final class Parts extends OutputStream {
         @Override
         public void write(int one) throws IOException {
@@ -117,7 +119,7 @@ final class BackupStream {
 
         private void send(byte[] part) throws IOException {
             awaitReady();
-            ByteString content = UnsafeByteOperations.unsafeWrap(part); // a copy already
+            ByteString content = UnsafeByteOperations.unsafeWrap(part); // safe: the array is already a copy
             BackupResponse.Builder response = BackupResponse.newBuilder().setContent(content);
             if (header != null) {
                 response.setHeader(header);

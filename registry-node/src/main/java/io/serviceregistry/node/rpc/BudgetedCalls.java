@@ -24,19 +24,25 @@ import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Gives each call a {@link Reservation}, and charges its messages until they have been read: gRPC copies a whole message into its buffers.
- * To be added to a server both as an interceptor and as a tracer.
+ * Gives each gRPC call a {@link Reservation} of response memory, and counts its messages against it until the client has read them, because
+ * gRPC copies each whole message into its buffers. Must be added to the server both as an interceptor and as a stream tracer factory.
  */
 final class BudgetedCalls extends ServerStreamTracer.Factory implements ServerInterceptor {
-    /** Cancels a call. The server resets a stream only if its context is cancelled with a timeout. */
+    /**
+     * Context key of the handle that cancels the current call. The gRPC server resets a stream only if its context is cancelled with a
+     * {@code TimeoutException}.
+     */
     static final Context.Key<CancellableContext> CALL = Context.key("call");
 
     static final Context.Key<Reservation> RESERVATION = Context.key("reservation");
 
-    /** A stream is ready while fewer bytes are unread, and these are not counted. gRPC's default is 32 KiB for each stream. */
+    /**
+     * A stream is ready for more messages while it has fewer unread bytes than this, and those bytes are not counted as response memory.
+     * gRPC's default is 32 KiB per stream.
+     */
     private static final int READY_BYTES = 2 << 10;
 
-    /** The heap of an open watch, as measured. */
+    /** Heap bytes counted for each open gRPC call, as measured for an open watch. */
     private static final int CALL_BYTES = 3 << 10;
 
     private static final String HEALTH_CHECK = HealthGrpc.getCheckMethod().getFullMethodName();
@@ -47,7 +53,7 @@ final class BudgetedCalls extends ServerStreamTracer.Factory implements ServerIn
         this.budget = budget;
     }
 
-    /** The reservation of this thread's call. */
+    /** Returns the response memory reservation of the current gRPC call. */
     static Reservation reservation() {
         return Objects.requireNonNull(RESERVATION.get());
     }
@@ -106,7 +112,7 @@ final class BudgetedCalls extends ServerStreamTracer.Factory implements ServerIn
                 super.onComplete();
             }
 
-            /** The data of a cancelled call stays in memory until its reset has been written. */
+            /** The data of a cancelled call stays in memory until its stream reset has been written. */
             @Override
             public void onCancel() {
                 connection.behind().addListener(written -> reservation.close());
@@ -131,7 +137,10 @@ final class BudgetedCalls extends ServerStreamTracer.Factory implements ServerIn
             }
         }
 
-        /** A unary call gets a {@link ResponseBudgetException}. A stream is reset, as an error would wait behind its unread messages. */
+        /**
+         * Counts the message as response memory and sends it. If memory is exhausted, a unary call throws {@link ResponseBudgetException},
+         * and a stream is reset, because an error status would be queued behind its unread messages.
+         */
         @Override
         public synchronized void sendMessage(R message) {
             int bytes = message instanceof ByteString encoded
@@ -144,7 +153,7 @@ final class BudgetedCalls extends ServerStreamTracer.Factory implements ServerIn
                 try {
                     reservation.charge(isReady() ? bytes : bytes + ResponseBudget.UNCOUNTED_BYTES);
                     super.sendMessage(message);
-                    releaseIfRead(); // a stream that stays ready is not notified
+                    releaseIfRead(); // onReady is not called if the stream stays ready
                 } catch (ResponseBudgetException e) {
                     overdrawn = true;
                     disconnect.run();

@@ -11,11 +11,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
-/** Sends messages that are encoded already: as they are, and without a copy in between. */
+/** A gRPC marshaller that sends already encoded messages unchanged, without an intermediate copy. */
 enum BytesMarshaller implements Marshaller<ByteString> {
     BYTES;
 
-    private static final int BUFFER_BYTES = 512; // for what is short: all but the list of instances
+    private static final int BUFFER_BYTES = 512; // buffers everything but the instance list
 
     @Override
     public InputStream stream(ByteString message) {
@@ -31,7 +31,7 @@ enum BytesMarshaller implements Marshaller<ByteString> {
         }
     }
 
-    /** What gRPC asks for a message: its length, and to write itself. */
+    /** An input stream over an encoded message that reports its length and can write itself directly to gRPC's buffers. */
     private static final class Encoded extends FilterInputStream implements Drainable, KnownLength {
         private final ByteString message;
 
@@ -41,8 +41,8 @@ enum BytesMarshaller implements Marshaller<ByteString> {
         }
 
         /**
-         * Nothing has been read before: gRPC either reads a message or drains it. A coded stream writes long bytes as they are,
-         * where {@link ByteString#writeTo} would copy them first.
+         * Writes the whole message, because gRPC never drains a stream that it has partly read. Uses a {@code CodedOutputStream}, which
+         * writes large byte ranges directly, whereas {@link ByteString#writeTo} would copy them first.
          */
         @Override
         public int drainTo(OutputStream target) throws IOException {

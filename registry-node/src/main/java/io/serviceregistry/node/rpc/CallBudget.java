@@ -5,26 +5,32 @@ import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** How long a call may wait for its outcome. */
+/** Derives the server-side timeout of a gRPC call from the client's deadline. */
 final class CallBudget {
-    /** For callers without a deadline. */
+    /** Timeout of a call that has no deadline. */
     static final Duration DEFAULT = Duration.ofSeconds(10);
 
-    /** Nobody may occupy a place in a queue for longer. */
+    /** Maximum timeout of a call, which limits how long a request can occupy a queue. */
     static final Duration MAX = Duration.ofSeconds(30);
 
-    /** What the way back may take, so that the caller hears "not applied" instead of its own deadline. */
+    /**
+     * Time reserved for the response to travel back, so that the client receives a definite "not applied" error before its own deadline
+     * expires.
+     */
     private static final long WAY_BACK_MILLIS = 100;
 
     private CallBudget() {}
 
-    /** The budget of the call of this thread. */
+    /** Returns the timeout of the current gRPC call. */
     static Duration current() {
         Deadline deadline = Context.current().getDeadline();
         return deadline == null ? DEFAULT : of(deadline.timeRemaining(TimeUnit.MILLISECONDS));
     }
 
-    /** The budget of a stream of this thread until it begins: its deadline, if it has one, is that of its end. */
+    /**
+     * Returns the timeout for starting the current streaming call. It is capped at the default, because the client's deadline covers the
+     * whole stream.
+     */
     static Duration start() {
         Duration budget = current();
         return budget.compareTo(DEFAULT) < 0 ? budget : DEFAULT;

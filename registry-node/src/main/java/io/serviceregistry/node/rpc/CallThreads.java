@@ -13,24 +13,28 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where calls begin. Lookups stay on the thread of their connection: gRPC would hand each over three times, for its headers, its
- * message and its end, and that costs more than their work. A lookup with a JWT does not, as a signature takes a millisecond;
- * nor does a compressed one, as a kilobyte of it may be a megabyte to inflate and parse.
+ * Chooses the thread that runs each gRPC call. Lookups run on the event loop of their connection, because gRPC would otherwise switch
+ * threads three times (headers, message and half-close), which costs more than the lookup itself. Lookups go to the pool if they carry a
+ * JWT, as a signature check takes a millisecond, or if they are compressed, as one kilobyte may inflate to a megabyte.
  *
- * <p>A write to an instance stays there under the same conditions, but only if it is small and few writes are pending. So a burst of
- * registrations moves to the pool, and the thread of the connection keeps reading renewals.
+ * <p>Instance writes run on the event loop under the same conditions, but only if they are small and few writes are pending. A burst of
+ * registrations therefore moves to the pool, and the event loop keeps reading renewals.
  *
- * @param renewals for renewals alone: they must not wait behind a burst of registrations, or behind large answers. Compressed ones go to
- *     the pool: they are inflated and parsed before any right or budget is looked at, and a stream keeps its thread while it has messages
- * @param pool for all other calls
- * @param pendingWrites the number of writes that wait for the log
+ * @param renewals runs only lease renewals, which must not wait behind a burst of registrations or large responses. Compressed renewals go
+ *     to the pool, because they are inflated and parsed before any permission or rate limit check, and a stream keeps its thread while it
+ *     has messages
+ * @param pool runs all other calls
+ * @param pendingWrites the number of writes that wait for the Raft log
  */
 public record CallThreads(Executor renewals, Executor pool, IntSupplier pendingWrites)
         implements ServerCallExecutorSupplier {
-    /** Parsed and validated in well under a millisecond. */
+    /** Maximum size of a write request that runs on the event loop. Such a request is parsed and validated in well under a millisecond. */
     static final int MAX_INLINE_BYTES = 4 << 10;
 
-    /** Limits the time that the event loops spend on registrations between two commits to a few milliseconds. */
+    /**
+     * Number of pending writes at which new writes move to the pool. Limits the time that the event loops spend on registrations between
+     * two commits to a few milliseconds.
+     */
     static final int MAX_INLINE_WRITES = 128;
 
     private static final Metadata.Key<String> ENCODING =
@@ -47,7 +51,7 @@ public record CallThreads(Executor renewals, Executor pool, IntSupplier pendingW
             RegistrationServiceGrpc.getReportCheckMethod().getFullMethodName(),
             RegistrationServiceGrpc.getDeregisterMethod().getFullMethodName());
 
-    /** Null keeps the server's own executor, which is a direct one. */
+    /** Returns the executor for the call, or null to run it on the event loop (the server's direct executor). */
     @Override
     public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
         return of(call.getMethodDescriptor().getFullMethodName(), headers, RoomForMessages.receivedBytes());
@@ -67,7 +71,10 @@ public record CallThreads(Executor renewals, Executor pool, IntSupplier pendingW
         return LOOKUP.equals(method) ? null : pool;
     }
 
-    /** Decides for each step of the call, because the headers do not show the size of the message. gRPC keeps the steps in order. */
+    /**
+     * Runs one callback of a write call on the event loop or in the pool. Decides per callback, because the headers do not include the
+     * message size. gRPC keeps the callbacks in order.
+     */
     private void executeWrite(Runnable step, LongSupplier receivedBytes) {
         if (receivedBytes.getAsLong() <= MAX_INLINE_BYTES && pendingWrites.getAsInt() < MAX_INLINE_WRITES) {
             step.run();
@@ -80,7 +87,7 @@ public record CallThreads(Executor renewals, Executor pool, IntSupplier pendingW
         return RENEWALS.contains(method);
     }
 
-    /** By all values, as the credentials are made of all. */
+    /** Returns whether the call may carry a JWT. Checks every {@code authorization} header, because authentication uses all of them. */
     private static boolean mayBeSigned(Metadata headers) {
         Iterable<String> values = headers.getAll(Callers.AUTHORIZATION);
         if (values != null) {
@@ -93,7 +100,7 @@ public record CallThreads(Executor renewals, Executor pool, IntSupplier pendingW
         return false;
     }
 
-    /** By the last value, as gRPC goes by that. */
+    /** Returns whether the request may be compressed. Checks only the last {@code grpc-encoding} header, as gRPC does. */
     private static boolean mayBeCompressed(Metadata headers) {
         String encoding = headers.get(ENCODING);
         return encoding != null && !encoding.equals("identity");

@@ -14,7 +14,10 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
 
-/** Who makes the call of this thread. Before the services of the gRPC door it notes where each call comes from, and what it shows. */
+/**
+ * Provides the caller of the current gRPC call. As an interceptor, stores the client address and credentials of each call in the gRPC
+ * context.
+ */
 final class Callers implements ServerInterceptor {
     static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -30,17 +33,17 @@ final class Callers implements ServerInterceptor {
         this.proxies = proxies;
     }
 
-    /** The caller of this thread's call. */
+    /** Returns the caller of the current gRPC call. */
     static Caller current() {
         return new Caller(ADDRESS.get(), CallBudget.current(), CREDENTIALS.get());
     }
 
-    /** The caller of a stream that begins on this thread: his budget is for the beginning. */
+    /** Returns the caller of the current streaming call, with a timeout that covers only the start of the stream. */
     static Caller starting() {
         return new Caller(ADDRESS.get(), CallBudget.start(), CREDENTIALS.get());
     }
 
-    /** This thread's context, for a call from there. */
+    /** Returns the current gRPC context with the given caller address and credentials added. */
     static Context from(String address, Credentials credentials) {
         return Context.current().withValues(ADDRESS, address, CREDENTIALS, credentials);
     }

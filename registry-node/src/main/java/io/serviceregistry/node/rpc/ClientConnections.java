@@ -17,11 +17,12 @@ import io.serviceregistry.node.door.UntakenBytes;
 import java.util.function.Predicate;
 
 /**
- * Has {@link UntakenBytes}, {@link PacedReading} and {@link UnfinishedRequests} watch over the connections of a server, and its calls
- * know them: gRPC lets nobody else near a connection than who negotiates its protocol. What is spoken is left to the next one.
+ * Installs {@link UntakenBytes}, {@link PacedReading} and {@link UnfinishedRequests} on each gRPC client connection, and exposes connection
+ * state as call attributes. It is a protocol negotiator because gRPC offers no other access to the Netty pipeline, and it delegates the
+ * actual negotiation.
  */
 final class ClientConnections implements ProtocolNegotiator {
-    /** Of the connection of a call, among its attributes. */
+    /** Call attribute for the handler that closes the connection if the client stops reading. */
     static final Attributes.Key<UntakenBytes> UNTAKEN = Attributes.Key.create("untaken");
 
     static final Attributes.Key<Seat> SEAT = Attributes.Key.create("seat");

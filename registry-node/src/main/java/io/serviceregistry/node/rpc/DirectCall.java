@@ -15,9 +15,11 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a method by another door: what a service sends goes to a reader instead of a connection. */
+/**
+ * An in-process call to a gRPC service method, made by another protocol server. Responses go to a callback instead of a network connection.
+ */
 final class DirectCall<Q, R> extends ServerCall<Q, R> implements SchemaCalls.Stream {
-    /** How many times larger than its encoding a response is while it is both a message and JSON. */
+    /** Ratio of the memory that a response needs, while it exists both as a parsed message and as JSON, to its encoded size. */
     private static final int EXPANSION = 12;
 
     private final Reservation reservation = BudgetedCalls.reservation();
@@ -30,10 +32,10 @@ final class DirectCall<Q, R> extends ServerCall<Q, R> implements SchemaCalls.Str
     volatile ServerCall.@Nullable Listener<Q> listener;
 
     /**
-     * A call that has not begun.
+     * Creates a call that has not started yet.
      *
-     * @param encoded what answers are to be read back to; null when they are messages of the public schema already
-     * @param maxBytes of an answer that is read back
+     * @param encoded the prototype for parsing pre-encoded responses, or null if the method returns messages of the public schema
+     * @param maxBytes the maximum size of a pre-encoded response that is parsed
      */
     DirectCall(MethodDescriptor<Q, R> method, @Nullable Message encoded, int maxBytes, SchemaCalls.Reader reader) {
         this.method = method;
@@ -44,12 +46,12 @@ final class DirectCall<Q, R> extends ServerCall<Q, R> implements SchemaCalls.Str
 
     @Override
     public void request(int messages) {
-        // there is one, and it is handed over at the start
+        // The only request message is delivered when the call starts.
     }
 
     @Override
     public void sendHeaders(Metadata headers) {
-        // a service of this door says nothing in headers
+        // The registry's gRPC services send no response headers.
     }
 
     @Override

@@ -22,10 +22,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the services of the gRPC door without a connection, for another door: the same objects, and so the same rules, errors and
- * kept encodings.
+ * Calls the gRPC services in process, on behalf of another protocol server such as the REST API. Both protocols therefore share the same
+ * validation, errors and cached encodings.
  *
- * <p>Answers that the gRPC door sends in parts that are encoded already are read back into messages here.
+ * <p>Responses that the gRPC services assemble from pre-encoded parts are parsed back into messages.
  */
 public final class DirectCalls implements SchemaCalls {
     private static final Map<Descriptor, Message> ENCODED = Map.of(
@@ -36,7 +36,10 @@ public final class DirectCalls implements SchemaCalls {
 
     private final int maxBytes;
 
-    /** {@code maxBytes} is of an answer that is read back: as a message, and then as JSON, it takes some fifteen times as much. */
+    /**
+     * Creates an invoker. {@code maxBytes} limits the size of a pre-encoded response, which needs about 15 times as much memory once it is
+     * parsed and converted to JSON.
+     */
     public DirectCalls(List<BindableService> services, int maxBytes) {
         this.maxBytes = maxBytes;
         services.forEach(service -> service.bindService()
@@ -81,7 +84,7 @@ public final class DirectCalls implements SchemaCalls {
         }
     }
 
-    @SuppressWarnings("unchecked") // the request was made of the method's own prototype
+    @SuppressWarnings("unchecked") // the request was built from the method's own prototype
     private <Q, R> Stream open(
             ServerMethodDefinition<Q, R> method, Descriptor answers, Message request, Reader reader) {
         MethodDescriptor<Q, R> descriptor = method.getMethodDescriptor();

@@ -43,19 +43,22 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The door of {@link Discovery} and {@link Watches}.
+ * Serves the gRPC {@code DiscoveryService} by calling {@link Discovery} and {@link Watches}.
  *
- * <p>Answers to {@code Discover} and {@code Watch}, which are most of what a registry sends, are put together from parts that are
- * encoded already; on the wire they are what the schema says.
+ * <p>{@code Discover} and {@code Watch} responses make up most of the traffic, so they are assembled from pre-encoded parts. Their wire
+ * format is that of the public schema.
  */
 public final class DiscoveryGrpcService implements BindableService, DiscoveryServiceGrpc.AsyncService {
     private static final Map<Discovery.EmptyReason, EmptyReason> EMPTY_REASONS =
             EnumPairs.toSchema(Discovery.EmptyReason.class, EmptyReason.class, "EMPTY_REASON_");
 
-    /** Instances that are chosen and encoded in about a millisecond. */
+    /**
+     * Maximum number of instances of a service whose response is built on the calling thread. Selecting and encoding that many takes about
+     * a millisecond.
+     */
     private static final int SMALL_SERVICE = 100;
 
-    /** The estimate for an encoded instance. */
+    /** Estimated size of one encoded instance. */
     private static final int INSTANCE_BYTES = 256;
 
     private final Executor largeAnswers;
@@ -117,7 +120,10 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
                         .thenCompose(answer -> encode(answer, request.getWithoutLeaseState(), reservation)));
     }
 
-    /** This may be the thread of a connection ({@link CallThreads}), where the renewals of others wait. */
+    /**
+     * Encodes the response. A large service is encoded on another thread, because the caller may be an event loop ({@link CallThreads})
+     * that also reads the renewals of other clients.
+     */
     private CompletableFuture<ByteString> encode(ServiceAnswer answer, boolean withoutLeases, Reservation reservation) {
         int size = answer.from().view().sizeOf(answer.service());
         int limit = answer.paging().limit();
@@ -209,7 +215,10 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
                 .build();
     }
 
-    /** A response without its instances, and then these: two encodings, one after the other, are that of the whole. */
+    /**
+     * Encodes the response without instances and appends the pre-encoded instance list. Protobuf parses concatenated encodings as one
+     * merged message.
+     */
     private ByteString response(ServiceAnswer answer, boolean withoutLeases) {
         EncodedSelection chosen = selections.of(answer.from().view(), answer.service(), answer.choice());
         Selection selection = chosen.selection();

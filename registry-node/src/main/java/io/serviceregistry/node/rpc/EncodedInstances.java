@@ -6,13 +6,13 @@ import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.door.InstanceCache;
 
 /**
- * Instances in the encoding of the public schema, each encoded once for as long as it does not change. Thread-safe.
+ * Caches the Protobuf encoding of each instance until the instance changes. Thread-safe.
  *
- * <p>Nearly all of an answer is what instances say of themselves, which changes seldom; only what a lease adds is of the
- * state that is answered from. The two encodings, one after the other, are the encoding of the whole message.
+ * <p>Most of a response is registration data, which rarely changes. Only the lease fields depend on the view that is read, so they are
+ * encoded separately and appended to the cached bytes.
  */
 final class EncodedInstances {
-    /** Of each generation: room for some ten thousand instances of ordinary size. */
+    /** Maximum size of each cache generation, enough for about 10,000 typical instances. */
     static final long MAX_GENERATION_BYTES = 8 << 20;
 
     private final InstanceCache<InstanceKey, ByteString> kept;
@@ -25,12 +25,12 @@ final class EncodedInstances {
         kept = new InstanceCache<>(maxGenerationBytes, ByteString::size);
     }
 
-    /** How many encodings are kept. */
+    /** Returns the number of cached encodings. */
     int size() {
         return kept.size();
     }
 
-    /** An instance without what its lease adds. */
+    /** Returns the encoding of an instance without its lease fields. */
     ByteString unchanging(InstanceView view) {
         return kept.get(
                 view.instance().key(),

@@ -7,15 +7,15 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 
-/** A method of a public service that answers with another message of the same encoding. */
+/** Replaces a method of a gRPC service with one that sends pre-encoded responses in the same wire format. */
 final class EncodedMethod {
     private EncodedMethod() {}
 
     /**
-     * The service with one of its methods replaced.
+     * Returns a copy of the service definition with one method replaced.
      *
-     * @param method one of the service's; callers, reflection and names know no other
-     * @param answers sends answers that read back as the method's own response
+     * @param method the method to replace; clients and server reflection still see its original name and schema
+     * @param answers marshals responses to bytes that parse as the method's declared response type
      */
     static <Q, R> ServerServiceDefinition replace(
             ServerServiceDefinition service,

@@ -12,19 +12,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A selection with its instances in the encoding of {@code registry.v1.DiscoverResponse}: what is answered is the field
- * {@code instances} of that message, as often as there are instances. Thread-safe.
+ * The instances that a lookup selected, encoded as the repeated {@code instances} field of {@code registry.v1.DiscoverResponse}.
+ * Thread-safe.
  *
- * <p>Whole lists, which most callers ask for, are kept: the one without leases for as long as this is, the one with leases for the
- * view that it was made from. Renewals change leases and registry time with every entry of the log, so the next view has another;
- * but a service that is asked for often is asked for often between two entries.
+ * <p>Complete lists, which most clients request, are cached: the list without lease fields for the lifetime of this object, and the list
+ * with lease fields for one view only. Every log entry changes leases and registry time, but a popular service is still looked up many
+ * times between two entries.
  */
 final class EncodedSelection {
-    /** By identity of the view, and weakly: a view keeps the whole state of its moment alive. */
+    /**
+     * An encoded list with lease fields, and the view that it was built from. The view is compared by identity, and referenced weakly
+     * because it retains a whole copy of the state.
+     */
     private record WithLeases(WeakReference<CatalogView> view, ByteString list) {}
 
     private final Selection selection;
-    /** Of each instance of the selection. */
+    /** The encoding of each selected instance, without lease fields. */
     private final List<ByteString> unchanging;
 
     private volatile @Nullable ByteString withoutLeases;
@@ -39,7 +42,7 @@ final class EncodedSelection {
         return selection;
     }
 
-    /** The instances of a page without what their leases add. */
+    /** Returns the encoded instances of a page, without lease fields. */
     ByteString withoutLeases(Page page) {
         if (!isWhole(page)) {
             return list(unchanging.subList(page.from(), page.to()));
@@ -52,7 +55,7 @@ final class EncodedSelection {
         return known;
     }
 
-    /** The instances of a page as they are in a view that this selection is of. */
+    /** Returns the encoded instances of a page, with the lease fields of the given view. The selection must be valid for that view. */
     ByteString withLeases(Page page, ReadView from) {
         if (!isWhole(page)) {
             return encode(page, from);

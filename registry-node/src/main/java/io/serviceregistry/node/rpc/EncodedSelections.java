@@ -9,25 +9,27 @@ import io.serviceregistry.node.service.Selection;
 import java.util.List;
 
 /**
- * What was chosen of services, each choice made and encoded once for as long as nothing that it depends on changes. Thread-safe.
+ * Caches the selected and encoded instances of each lookup until the service changes. Thread-safe.
  *
- * <p>It is found by service and choice, and counts only when the service it was made of is made of the same parts as the one in
- * the view ({@link ServiceView#isMadeOfTheSameAs}): a change of an instance, an override or a hold makes new parts, a renewal does
- * not. Two readers at views of different ages take turns at worst.
+ * <p>Entries are keyed by service and selection criteria. An entry is valid only if its service consists of the same objects as the service
+ * in the reader's view ({@link ServiceView#isMadeOfTheSameAs}). A change to an instance, a status override or self-preservation creates new
+ * objects, but a renewal does not. At worst, two readers with views of different ages replace each other's entries.
  *
- * <p>What is kept is bounded by {@link TwoGenerations}. What would fill a generation by itself is not kept at all.
+ * <p>The size is bounded by {@link TwoGenerations}. A result that is larger than a whole generation is not cached.
  */
 final class EncodedSelections {
-    /** Of each generation: room for some ten thousand instances of ordinary size. */
+    /** Maximum size of each cache generation, enough for about 10,000 typical instances. */
     static final long MAX_GENERATION_BYTES = 16 << 20;
 
-    /** What an instance takes beside its bytes, roughly: most where it is not in the state any more. */
+    /**
+     * Approximate heap overhead of a cached instance besides its encoding. It is highest if the instance has been removed from the state.
+     */
     private static final int INSTANCE_BYTES = 400;
 
-    /** What the rest of an entry takes, roughly. */
+    /** Approximate heap overhead of a cache entry besides its instances. */
     private static final int ENTRY_BYTES = 500;
 
-    /** By itself, in the list without leases, and in the list with them. */
+    /** Number of cached copies of each instance's encoding: on its own, in the list without lease fields, and in the list with them. */
     private static final int TIMES_ENCODED = 3;
 
     private record Key(ServiceKey service, Choice choice) {}
@@ -48,14 +50,14 @@ final class EncodedSelections {
         this.kept = new TwoGenerations<>(maxGenerationBytes);
     }
 
-    /** What a choice leaves of a service in a view. */
+    /** Returns the encoded instances of a service that match the selection criteria in the given view. */
     EncodedSelection of(CatalogView view, ServiceKey service, Choice choice) {
         return view.service(service)
                 .map(found -> of(found, new Key(service, choice)))
                 .orElseGet(() -> new EncodedSelection(Selection.of(view, service, choice), List.of()));
     }
 
-    /** How many selections are kept. */
+    /** Returns the number of cached lookup results. */
     int size() {
         return kept.size();
     }

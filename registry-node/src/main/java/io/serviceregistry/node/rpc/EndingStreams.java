@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Ends the streams of gRPC's own services, health and reflection, when the node takes no more requests: by themselves they would end
- * with their callers alone, and a node that stops would wait for these. Thread-safe.
+ * Closes the streams of gRPC's built-in health and reflection services when the node stops. Otherwise only the clients would close them,
+ * and the shutdown would have to wait. Thread-safe.
  */
 final class EndingStreams implements ServerInterceptor {
     private final Set<Stream<?, ?>> open = ConcurrentHashMap.newKeySet();
@@ -41,7 +41,7 @@ final class EndingStreams implements ServerInterceptor {
         open.add(stream);
         Listener<Q> listener = next.startCall(stream, headers);
         if (ended) {
-            stream.end(); // perhaps it came too late for the others' end
+            stream.end(); // closeAll may have missed this stream
         }
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
@@ -58,7 +58,7 @@ final class EndingStreams implements ServerInterceptor {
         };
     }
 
-    /** A call that its service may go on answering after its end: nobody hears it then. */
+    /** A call that drops any headers and messages that its service sends after the call was closed. */
     private static final class Stream<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private boolean closed;
 

@@ -23,20 +23,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The gRPC door for clients, with health and reflection. */
+/** The gRPC server for clients, including the standard health and reflection services. */
 public final class GrpcServer implements Door {
     private final HealthStatusManager health = new HealthStatusManager();
     private final List<String> services = new ArrayList<>();
     private final Listener listener;
     private final Server server;
-    /** The paths to which callers send streams. */
+    /** The HTTP/2 paths of all client-streaming and bidirectional methods. */
     private final List<String> endless;
 
     /**
-     * A server that does not listen yet.
+     * Creates a server that is not listening yet.
      *
-     * @param budget the memory for responses
-     * @param threads where calls of clients begin; they must not be held up by a blocking call
+     * @param budget the memory pool for responses
+     * @param threads chooses the threads that run client calls, which must never block
      */
     public GrpcServer(
             Listener listener,
@@ -83,7 +83,7 @@ public final class GrpcServer implements Door {
         return endless.contains(path.toString());
     }
 
-    /** The same under the name {@code v1alpha}, by which many a tool still asks. */
+    /** Returns the {@code v1alpha} version of the reflection service, which many tools still use. */
     @SuppressWarnings("deprecation")
     private static BindableService formerReflection() {
         return ProtoReflectionService.newInstance();
@@ -94,7 +94,7 @@ public final class GrpcServer implements Door {
         listener.listen(server::start);
     }
 
-    /** The port, once it listens. */
+    /** Returns the bound port. The server must have been started. */
     public int port() {
         return server.getPort();
     }

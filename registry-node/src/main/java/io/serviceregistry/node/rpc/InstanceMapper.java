@@ -24,7 +24,7 @@ import io.serviceregistry.proto.v1.ServiceKey;
 import io.serviceregistry.proto.v1.ZoneKey;
 import java.util.Map;
 
-/** Instances to the public schema. */
+/** Converts instances to the messages of the public API. */
 final class InstanceMapper {
     private static final Map<EffectiveStatus, io.serviceregistry.proto.v1.EffectiveStatus> EFFECTIVE =
             EnumPairs.toSchema(
@@ -44,7 +44,10 @@ final class InstanceMapper {
         return withoutLease(view).toBuilder().mergeFrom(ofLease(view, from)).build();
     }
 
-    /** The part that stays as it is while the instance, its override and its hold do. */
+    /**
+     * Returns an instance message without lease fields. It changes only if the instance, its status override or its self-preservation state
+     * changes.
+     */
     static io.serviceregistry.proto.v1.Instance withoutLease(InstanceView view) {
         Instance instance = view.instance();
         io.serviceregistry.proto.v1.Instance.Builder mapped = io.serviceregistry.proto.v1.Instance.newBuilder()
@@ -66,7 +69,10 @@ final class InstanceMapper {
         return mapped.build();
     }
 
-    /** The part that is of the state answered from: what its lease says. Together with the other it is the whole. */
+    /**
+     * Returns an instance message with only the lease fields, as of the given view. Merged with {@link #withoutLease}, it gives the
+     * complete instance.
+     */
     static io.serviceregistry.proto.v1.Instance ofLease(InstanceView view, ReadView from) {
         Instance instance = view.instance();
         io.serviceregistry.proto.v1.Instance.Builder mapped = io.serviceregistry.proto.v1.Instance.newBuilder();
@@ -107,7 +113,7 @@ final class InstanceMapper {
                 .build();
     }
 
-    /** A change of the past; what its instance was like is not kept for long, and a page of whole instances would be large. */
+    /** Converts a past change. Omits the instance itself, because old versions are not retained for long and would make a page large. */
     static PastChange past(Past past) {
         InstanceView before = past.change().before();
         InstanceView after = past.change().after();

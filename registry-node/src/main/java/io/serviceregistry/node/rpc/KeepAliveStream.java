@@ -19,22 +19,24 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of renewals: every request is answered, in the order of the requests.
+ * One bidirectional stream of lease renewals. Each request gets one response, in request order.
  *
- * <p>At most {@link #MAX_OUTSTANDING} requests are taken and not yet answered; a caller that does not read its answers is
- * not read either. What keeps a request from being renewed is said in its answer, and the stream goes on; a request that
- * breaks the rules ends the stream, after the answers before it, and so does the node when it stops.
+ * <p>At most {@link #MAX_OUTSTANDING} requests are pending, and no more are read while the client is not reading responses. A failed
+ * renewal is reported in its response, and the stream stays open. An invalid request, a credential failure or a node shutdown closes the
+ * stream after the pending responses.
  *
- * <p>An answer is sent when it is done, also to a caller who does not read. As bytes it counts in the response budget
- * ({@link BudgetedCalls}); as objects here it would take several times as much, and count nowhere.
+ * <p>Each response is sent as soon as it is complete, even if the client is not reading. Once encoded, it counts as response memory
+ * ({@link BudgetedCalls}); queued here as an object, it would be several times larger and not counted.
  *
- * <p>Requests arrive on the call's thread, outcomes on others; the lock keeps the order of the answers.
+ * <p>Requests arrive on the call's thread and results on other threads. The lock keeps the responses in order.
  */
 final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
-    /** With one request per tick, some seconds of them. */
+    /** Maximum number of pending renewal requests per stream: a few seconds' worth at one request per tick. */
     static final int MAX_OUTSTANDING = 64;
 
-    /** gRPC hands each {@code request} to the thread of the connection, and its messages back to the call's. */
+    /**
+     * Minimum number of messages to request from gRPC at once, because each {@code request} call costs a switch to the event loop and back.
+     */
     static final int ASKED_FOR_AT_ONCE = 16;
 
     private final ServerCallStreamObserver<KeepAliveResponse> caller;
@@ -42,8 +44,8 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     private final HeaderMapper headers;
     private final KeepAliveStreams all;
     private final Queue<CompletableFuture<KeepAliveResponse>> unanswered = new ArrayDeque<>();
-    private @Nullable RuntimeException ending; // with which it ends, and takes no more requests
-    private int answered; // since more requests were asked for
+    private @Nullable RuntimeException ending; // if set, new requests are ignored
+    private int answered; // since messages were last requested
     private boolean callerDone;
     private boolean closed;
 
@@ -58,7 +60,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
         this.all = all;
     }
 
-    /** Begins a stream, one of {@code all}; called in the method that begins the call. */
+    /** Opens a renewal stream and adds it to {@code all}. Must be called from the gRPC service method, before it returns. */
     static StreamObserver<KeepAliveRequest> open(
             ServerCallStreamObserver<KeepAliveResponse> caller,
             Registrations registrations,
@@ -75,7 +77,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
 
     @Override
     public void onNext(KeepAliveRequest request) {
-        // The request itself is not kept: with fields that nobody knows it may take many megabytes.
+        // Do not retain the request: its unknown fields may take many megabytes.
         long correlationId = request.getCorrelationId();
         long[] leaseIds = RequestMapper.leaseIds(request.getLeaseIdsList());
         CompletableFuture<Renewed> renewed;
@@ -114,7 +116,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
         answerWhatIsDone();
     }
 
-    /** Takes no more requests, and ends with this when those taken are answered. */
+    /** Stops accepting requests, and closes the stream with the given error after the pending responses are sent. */
     void end(RuntimeException cause) {
         endAfterAnswers(cause);
         answerWhatIsDone();
@@ -154,7 +156,10 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
         }
     }
 
-    /** A stream cannot show another token, so its caller needs a new one. Only callers in doubt meet a bound of those who wait. */
+    /**
+     * Returns whether a renewal failed because of the caller's credentials. Such a failure closes the stream, because a stream cannot
+     * change its token. The limit on waiting calls is included, as only callers with unverified credentials reach it.
+     */
     private static boolean isOfItsCredentials(RuntimeException failure) {
         return (failure instanceof DeniedException denied && denied.reason() == DeniedException.Reason.UNAUTHENTICATED)
                 || (failure instanceof NotServingException unknown

@@ -5,14 +5,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of renewals that are open. By themselves they would never end: a node that stops would wait for them as for any
- * call under way, and their callers would learn of it late. Thread-safe.
+ * Tracks the open lease renewal streams, so that they can be closed when the node stops. Otherwise the shutdown would wait for them like
+ * any other call, and clients would notice it late. Thread-safe.
  */
 final class KeepAliveStreams {
     private final Set<KeepAliveStream> open = ConcurrentHashMap.newKeySet();
     private volatile @Nullable RuntimeException ended;
 
-    /** One more, until it is closed. */
+    /** Adds a stream, and closes it at once if the node is already stopping. */
     void opened(KeepAliveStream stream) {
         open.add(stream);
         RuntimeException cause = ended;
@@ -21,12 +21,11 @@ final class KeepAliveStreams {
         }
     }
 
-    /** One less. */
     void closed(KeepAliveStream stream) {
         open.remove(stream);
     }
 
-    /** Ends all, those that begin later too, once what they have taken is answered. */
+    /** Closes all current and future streams with the given error, after their pending responses are sent. */
     void endAll(RuntimeException cause) {
         ended = cause;
         open.forEach(stream -> stream.end(cause));

@@ -23,7 +23,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The gRPC port of a node that waits for its cluster. Every call fails with {@code UNAVAILABLE} and the reason for the wait. */
+/**
+ * The gRPC server of a node that is waiting to bootstrap or join a cluster. Every call fails with {@code UNAVAILABLE} and the reason for
+ * the wait.
+ */
 public final class NotReadyGrpcServer implements Door {
     private final Listener listener;
     private final Supplier<NotServingException> reason;

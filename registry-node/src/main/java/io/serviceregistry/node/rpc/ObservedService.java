@@ -15,8 +15,8 @@ import io.serviceregistry.node.door.Failures;
 import io.serviceregistry.node.time.Clock;
 
 /**
- * A service whose calls are told to an observer as they end. What each method tells it to is looked up once, when the service is
- * bound.
+ * Wraps a gRPC service to report the outcome and duration of each call to a {@link CallObserver}. The recorder of each method is looked up
+ * once, when the service is bound.
  */
 public final class ObservedService implements BindableService {
     private static final String DOOR = "grpc";
@@ -56,7 +56,7 @@ public final class ObservedService implements BindableService {
         });
     }
 
-    /** A call under way. */
+    /** A call that reports its outcome when it is closed or cancelled. */
     private static final class ObservedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final Operation operation;
         private final boolean answersOnce;
@@ -78,7 +78,7 @@ public final class ObservedService implements BindableService {
             super.close(status, trailers);
         }
 
-        /** Whichever comes first: the answer, or that nobody waits for it any more. */
+        /** Reports the outcome of the call once, for whichever comes first: completion or cancellation. */
         void ended(String outcome) {
             synchronized (this) {
                 if (ended) {
@@ -93,7 +93,7 @@ public final class ObservedService implements BindableService {
             }
         }
 
-        /** The reason that the caller is told; the code, where gRPC itself has ended the call. */
+        /** Returns the name of the error reason that the client receives, or the status code if gRPC itself closed the call. */
         private static String outcome(Status status) {
             Throwable cause = status.getCause();
             return cause == null

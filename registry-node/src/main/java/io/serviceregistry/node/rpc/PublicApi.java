@@ -9,15 +9,15 @@ import io.serviceregistry.node.service.UseCases;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** The methods of {@code registry.v1}, for whichever door. */
+/** Creates the gRPC services of the public {@code registry.v1} API, which both the gRPC server and the REST API use. */
 public final class PublicApi {
     private PublicApi() {}
 
     /**
-     * Puts use cases behind the schema.
+     * Returns the gRPC services that expose the given API operations.
      *
-     * @param backups each task writes one backup, and blocks for as long as its caller reads
-     * @param largeAnswers makes what would keep the thread of a connection for long
+     * @param backups runs one task per backup, which blocks until the client has read the backup
+     * @param largeAnswers builds the responses that would occupy an event loop for too long
      */
     public static List<BindableService> of(
             UseCases useCases,

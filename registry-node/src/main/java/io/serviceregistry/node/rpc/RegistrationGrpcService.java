@@ -20,13 +20,13 @@ import io.serviceregistry.proto.v1.ReportCheckResponse;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.UpdateResponse;
 
-/** The door of {@link Registrations}. */
+/** Serves the gRPC {@code RegistrationService} by calling {@link Registrations}. */
 public final class RegistrationGrpcService extends RegistrationServiceGrpc.RegistrationServiceImplBase {
     private final Registrations registrations;
     private final HeaderMapper headers;
     private final KeepAliveStreams streams = new KeepAliveStreams();
 
-    /** The door; its streams end when {@code admission} stops. */
+    /** Creates the service. Its renewal streams are closed when {@code admission} stops. */
     public RegistrationGrpcService(Registrations registrations, AdmissionControl admission, HeaderMapper headers) {
         this.registrations = registrations;
         admission.whenStopping(() -> streams.endAll(AdmissionControl.stopping()));

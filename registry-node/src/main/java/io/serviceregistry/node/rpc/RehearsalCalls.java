@@ -17,7 +17,10 @@ import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
 
-/** The gRPC calls that most nodes receive in their first seconds. The rehearsal for the class archive sends them. */
+/**
+ * Sends the gRPC calls that most nodes receive in their first seconds, as part of the training run that creates the class data sharing
+ * (CDS) archive.
+ */
 public final class RehearsalCalls {
     private static final String NAMESPACE = "default";
     private static final String SERVICE = "a";

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The outcomes of renewals to the public schema, in the order asked. */
+/** Converts the results of lease renewals to the messages of the public API, in request order. */
 final class RenewalMapper {
     private RenewalMapper() {}
 
@@ -19,7 +19,7 @@ final class RenewalMapper {
         return renewals;
     }
 
-    /** Those that are not simply renewed. */
+    /** Returns the results of the leases whose status is not {@code RENEWED}. */
     static List<Renewal> exceptions(long[] leaseIds, Renewed renewed) {
         if (renewed.denied().isEmpty()
                 && renewed.exceptions().recovered().isEmpty()

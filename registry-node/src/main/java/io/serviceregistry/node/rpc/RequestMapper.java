@@ -58,10 +58,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of the public schema to what the use cases take.
+ * Converts the request messages of the public API to the arguments of API operations.
  *
- * <p>Only what the schema alone knows is decided here: messages that are missing, enum values and flags that say nothing. The
- * rules of values are the use cases'.
+ * <p>Performs only Protobuf-level validation: missing messages, unknown enum values, and flags that are present but false. The API
+ * operations validate the values.
  */
 final class RequestMapper {
     private static final Map<ReportedStatus, Status> STATUSES =
@@ -250,7 +250,7 @@ final class RequestMapper {
                 request.getUntilMillis());
     }
 
-    /** The status of an override, which is an effective one in the schema. */
+    /** Converts and validates the status of a status override, which the public API declares as an {@code EffectiveStatus}. */
     static Status overrideStatus(EffectiveStatus status, int number) {
         return switch (status) {
             case EFFECTIVE_STATUS_DRAINING -> Status.DRAINING;

@@ -18,22 +18,25 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts whole messages in the room of unfinished requests from when gRPC has read them until the thread of their call has parsed them.
- * Flow control has let go of them by then, and each stream of renewals asks for 64: while the threads are behind, it could leave 64 MiB in
- * their queue. A call whose messages find no room is cut.
+ * Counts complete gRPC request messages against the request memory limit, from when gRPC has read them until the call's thread has parsed
+ * them. Flow control no longer covers them, and each renewal stream requests 64 messages, so one stream could queue 64 MiB while the
+ * threads are busy. A call that exceeds the limit is cancelled.
  *
- * <p>To be added to a server as both, interceptor and tracer; as tracer after {@link BudgetedCalls}.
+ * <p>Must be added to the server both as an interceptor and as a stream tracer factory, the latter after {@link BudgetedCalls}.
  */
 final class RoomForMessages extends ServerStreamTracer.Factory implements ServerInterceptor {
-    /** So much of a call needs no room, and ordinary renewals go on while others have filled it. */
+    /**
+     * Queued bytes per call that are exempt from the request memory limit, so that ordinary renewals continue if other calls have exhausted
+     * it.
+     */
     private static final int OWN_BYTES = 32 << 10;
 
-    /** gRPC makes the inflater of a compressed message before the message waits, and zlib takes this beside the heap. */
+    /** Native memory that zlib uses for each queued compressed message, because gRPC creates the inflater before it queues the message. */
     private static final int INFLATER_BYTES = 8 << 10;
 
     private static final Context.Key<Waiting> WAITING = Context.key("waiting");
 
-    /** Returns the bytes that this thread's call has received so far. A message counts before it is parsed. */
+    /** Returns a supplier of the number of bytes that the current call has received so far. A message is counted before it is parsed. */
     static LongSupplier receivedBytes() {
         Waiting waiting = WAITING.get();
         return () -> waiting.receivedBytes;
@@ -52,7 +55,7 @@ final class RoomForMessages extends ServerStreamTracer.Factory implements Server
         try {
             listener = next.startCall(call, headers);
         } catch (RuntimeException e) {
-            waiting.end(); // no listener hears of the end
+            waiting.end(); // there is no listener to release the memory
             throw e;
         }
         return new SimpleForwardingServerCallListener<>(listener) {
@@ -68,7 +71,7 @@ final class RoomForMessages extends ServerStreamTracer.Factory implements Server
                 super.onComplete();
             }
 
-            /** Comes in the queue behind the messages, so they count for as long as they are there. */
+            /** gRPC queues this callback behind the messages, so they stay counted for as long as they are queued. */
             @Override
             public void onCancel() {
                 waiting.end();
@@ -77,17 +80,17 @@ final class RoomForMessages extends ServerStreamTracer.Factory implements Server
         };
     }
 
-    /** The messages of one call. They come on the thread of the connection, and go on that of the call. */
+    /** The queued request messages of one call. The event loop adds them, and the call's thread removes them. */
     private static final class Waiting extends ServerStreamTracer {
         private final Queue<Long> sizes = new ArrayDeque<>(1);
         private volatile @Nullable CancellableContext call;
 
-        /** From the beginning of the call to its end. */
+        /** The connection slot of the call, or null before the call starts and after it finishes. */
         private @Nullable Seat seat;
 
         private long bytes;
 
-        /** Written only by the thread of the connection. */
+        /** Total request bytes of the call. Written only by the event loop of the connection. */
         private volatile long receivedBytes;
 
         @Override
@@ -96,7 +99,7 @@ final class RoomForMessages extends ServerStreamTracer.Factory implements Server
             return context.withValue(WAITING, this);
         }
 
-        /** gRPC does not know the inflated size of a compressed message yet, and says -1. */
+        /** Counts a received message. For a compressed message, gRPC passes -1 as the inflated size. */
         @Override
         public void inboundMessageRead(int number, long wireBytes, long inflatedBytes) {
             long before = receivedBytes;

@@ -12,14 +12,17 @@ import io.serviceregistry.node.door.Failures.Failure;
 import io.serviceregistry.node.door.Failures.Kind;
 import io.serviceregistry.node.door.Failures.Row;
 
-/** What goes wrong, as gRPC tells it: with an {@code ErrorInfo}, and a {@code RetryInfo} where waiting helps. */
+/** Converts exceptions to gRPC statuses with an {@code ErrorInfo} detail, and a {@code RetryInfo} detail if a later retry may succeed. */
 final class StatusMapper {
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
     private StatusMapper() {}
 
-    /** The error of a call. Its cause, which does not travel, is for doors of this node that call the same services. */
+    /**
+     * Returns the gRPC error for an exception. The cause is not sent to the client; it is attached for in-process callers such as the REST
+     * API.
+     */
     static StatusRuntimeException toStatus(Throwable thrown, Kind kind) {
         Failure failure = Failures.describe(thrown);
         Row row = Failures.row(failure.reason());
@@ -50,7 +53,10 @@ final class StatusMapper {
                 trailers);
     }
 
-    /** Without a stack trace, which {@code StatusProto} would take: a refusal must cost less than the call that it refuses. */
+    /**
+     * A status exception that skips the stack trace, which {@code StatusProto} would capture. Rejecting a call must be cheaper than serving
+     * it.
+     */
     private static final class Answer extends StatusRuntimeException {
         private static final long serialVersionUID = 1L;
 

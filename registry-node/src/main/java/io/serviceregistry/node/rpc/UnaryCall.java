@@ -13,20 +13,20 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers a call with one response: the frame of every method that is not a stream. */
+/** Runs a unary gRPC call: invokes the API operation, and sends its result or error to the client. */
 final class UnaryCall {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryCall.class);
 
-    /** The estimate for a read without one of its own: a status, or a page of a list. */
+    /** Default estimate of the response size of a read, such as a node status or one page of a list. */
     private static final int READ_BYTES = 16 << 10;
 
     private UnaryCall() {}
 
     /**
-     * Calls a use case and sends what it came to.
+     * Invokes an API operation, reserves response memory, and sends the converted result.
      *
-     * @param mapInAndCall may throw what the use case throws
-     * @param mapOut runs on the thread that completes the use case
+     * @param mapInAndCall converts the request and starts the operation; may throw the operation's exceptions
+     * @param mapOut converts the result, on the thread that completes the operation
      */
     static <A, R> void answer(
             StreamObserver<R> observer, Kind kind, Supplier<CompletableFuture<A>> mapInAndCall, Function<A, R> mapOut) {
@@ -40,10 +40,10 @@ final class UnaryCall {
                         .thenCompose(result -> reservation.build(estimate, () -> mapOut.apply(result))));
     }
 
-    /** The same for a method that reserves the memory for its response itself. */
+    /** Invokes an API operation that reserves its own response memory, and sends its result. */
     static <R> void respond(StreamObserver<R> observer, Kind kind, Supplier<CompletableFuture<R>> mapInAndCall) {
         if (observer instanceof ServerCallStreamObserver<R> call) {
-            // With a handler, answering a caller that is gone is silent instead of an exception.
+            // With a cancel handler set, gRPC ignores a response to a cancelled call instead of throwing.
             call.setOnCancelHandler(() -> {});
         }
         CompletableFuture<R> answer;
@@ -66,19 +66,20 @@ final class UnaryCall {
         try {
             observer.onNext(response);
         } catch (ResponseBudgetException e) {
-            observer.onError(error(e, Kind.READ)); // of a write too: it is done, and only its answer is missing
+            // READ even for a write, which was applied: only its response is lost
+            observer.onError(error(e, Kind.READ));
             return;
         }
         observer.onCompleted();
     }
 
-    /** The error of a call; what nobody expected is logged. */
+    /** Returns the gRPC error for an exception, and logs the exception if it is unexpected. */
     static RuntimeException error(Throwable thrown, Kind kind) {
         reason(thrown);
         return StatusMapper.toStatus(thrown, kind);
     }
 
-    /** The reason of an error; what nobody expected is logged. */
+    /** Returns the error reason for an exception, and logs the exception if it is unexpected. */
     static ErrorReason reason(Throwable thrown) {
         ErrorReason reason = Failures.describe(thrown).reason();
         if (reason == ErrorReason.ERROR_REASON_INTERNAL) {

@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Tells the calls of a connection for which there is no room why, by the code on which clients turn to another node. A GOAWAY in its
- * place would count as a connection that worked, and be dialled again without a pause.
+ * Rejects the calls of a connection that exceeds the connection limit with {@code UNAVAILABLE} and the reason, so that the client fails
+ * over to another node. After a GOAWAY, the client would treat the connection as successful and reconnect without backoff.
  */
 final class UnseatedCalls implements ServerInterceptor {
     @Override

@@ -22,7 +22,7 @@ import io.serviceregistry.proto.v1.WatchSynced;
 import io.serviceregistry.proto.v1.WatchedService;
 import java.util.Map;
 
-/** What a watch sends, to the public schema. The instances in it are encoded once for all watches, and for other answers. */
+/** Converts watch output to the messages of the public API. Instance encodings are cached, and shared by all watches and lookups. */
 final class WatchMapper {
     private static final Map<WatchEvent.Kind, WatchEventKind> KINDS =
             EnumPairs.toSchema(WatchEvent.Kind.class, WatchEventKind.class, "WATCH_EVENT_KIND_");

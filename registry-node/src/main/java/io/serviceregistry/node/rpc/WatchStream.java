@@ -12,7 +12,10 @@ import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
 import io.serviceregistry.proto.v1.WatchRequest;
 import org.jspecify.annotations.Nullable;
 
-/** The stream of one watch. A slow reader holds one response in gRPC's buffers; the rest waits in the change log. Thread-safe. */
+/**
+ * Sends the events of one watch to a gRPC client. For a slow client, one response is held in gRPC's buffers and the remaining events stay
+ * in the change log. Thread-safe.
+ */
 final class WatchStream implements WatchOutlet {
     private final Reservation reservation = BudgetedCalls.reservation();
     private final ServerCallStreamObserver<EncodedWatchResponse> caller;
@@ -27,7 +30,7 @@ final class WatchStream implements WatchOutlet {
         this.query = query;
     }
 
-    /** Begins a watch; called in the method that begins the call. */
+    /** Starts a watch. Must be called from the gRPC service method, before it returns. */
     static void open(
             WatchRequest request,
             ServerCallStreamObserver<EncodedWatchResponse> caller,

@@ -1,6 +1,6 @@
 /**
- * The gRPC door: for clients, and between nodes. Each method maps in, calls one use case, and maps out; what goes wrong
- * becomes a status in one table.
+ * The gRPC server for clients, and the code that applies to all of its calls: caller identity, timeouts, thread selection, memory limits
+ * and error mapping.
  */
 @NullMarked
 package io.serviceregistry.node.rpc;

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Prepares the certificates of a file for TLS. The client has the same class, since the two modules share only schemas. */
+/**
+ * Orders and checks the certificates of a PEM file for TLS. The client library has a copy of this class, because the two modules share only
+ * schemas.
+ */
 final class CertificateChain {
     static final String SUPPORTED_KEYS = "a certificate for a key of RSA, Ed25519, or EC on P-256, P-384 or P-521";
 
@@ -38,7 +41,7 @@ final class CertificateChain {
         return List.copyOf(chain);
     }
 
-    /** Describes the key of a certificate if it is of a type that is not supported. */
+    /** Returns a description of the certificate's key if its type is not supported, and otherwise empty. */
     static Optional<String> findUnsupportedKey(X509Certificate certificate) {
         if (certificate.getPublicKey() instanceof ECPublicKey key) {
             return Stream.of("secp256r1", "secp384r1", "secp521r1").anyMatch(curve -> isOn(key, curve))

@@ -5,7 +5,10 @@ import io.serviceregistry.node.time.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The material of the last files that were good. One thread {@linkplain #look looks}, and may block; any may ask. */
+/**
+ * Holds the TLS contexts built from the last valid certificate files. One thread calls {@link #look}, which may block; any thread may read
+ * the contexts.
+ */
 final class Certificates {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
 
@@ -41,7 +44,8 @@ final class Certificates {
 
     void look() {
         try {
-            // Who resumes often enough never shows a certificate again, and would outlive its end.
+            // Rebuild the contexts periodically. Otherwise a client could keep resuming its TLS session after its
+            // certificate has expired.
             if (clock.monotonicNanos() - madeAtNanos >= config.connectionAge().toNanos()) {
                 use(files);
             }

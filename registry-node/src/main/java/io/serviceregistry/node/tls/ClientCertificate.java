@@ -7,14 +7,23 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/** Whom the certificate of a client names, and until when. As in SPIFFE, a certificate names somebody by exactly one URI. */
+/**
+ * The identity in a client certificate, and its expiry time. As in SPIFFE, a certificate has an identity only if it contains exactly one
+ * URI.
+ */
 public record ClientCertificate(String name, long expiresAtMillis) {
-    /** Of this scheme alone: no authority can make a name that reads like that of a token or an operator. */
+    /**
+     * Pattern of a valid identity. Only {@code spiffe} URIs are accepted, so that no CA can issue a name that collides with a token or
+     * operator name.
+     */
     private static final Pattern NAME = Pattern.compile("spiffe://[A-Za-z0-9._/-]{1,246}");
 
     private static final String KEY = ClientCertificate.class.getName();
 
-    /** Read once for each session: the JDK says "no certificate" by an exception with a stack trace. */
+    /**
+     * Returns the client identity of a TLS session, or empty if there is none. The result is cached in the session, because the JDK reports
+     * a missing certificate with a costly exception.
+     */
     public static Optional<ClientCertificate> of(SSLSession session) {
         if (session.getValue(KEY) instanceof Optional<?> known) {
             return known.map(ClientCertificate.class::cast);

@@ -9,17 +9,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The certificate that a node depends on and that expires first.
+ * The certificate that expires first among those that a node depends on.
  *
- * <p>CA certificates count. The JDK ignores the validity of a trusted root, so the nodes keep working when it expires, but OpenSSL
- * and Go reject the chain. Roots that the node does not depend on do not count: a file often keeps an old root during a rotation.
+ * <p>CA certificates are included. The JDK ignores the validity of a trusted root, so the nodes keep working when it expires, but OpenSSL
+ * and Go reject the chain. Roots that the node does not depend on are excluded, because a file often keeps an old root during a rotation.
  *
  * @param file the file that contains the certificate
  */
 record Expiry(X509Certificate certificate, PemFile file) {
     private static final Comparator<Expiry> BY_TIME = Comparator.comparing(Expiry::time);
 
-    /** Considers the node's chain, the CAs above it, and the CA of clients if it has a separate file. */
+    /**
+     * Returns the earliest expiry among the node's certificate chain, the CAs that issued it, and the client CA if it has a separate file.
+     */
     static Expiry of(TlsFiles files) throws UnusableFilesException {
         List<Expiry> chain = in(files.cert());
         List<Expiry> issuers =
@@ -35,7 +37,10 @@ record Expiry(X509Certificate certificate, PemFile file) {
         return certificate.getNotAfter().toInstant();
     }
 
-    /** Follows the longest-lived path to a root. A CA that was renewed with the same key, or cross-signed, has several paths. */
+    /**
+     * Returns the earliest expiry on the longest-lived path from this certificate to a root. A CA that was renewed with the same key, or
+     * cross-signed, has several paths.
+     */
     private Expiry limitedBy(List<Expiry> candidates) {
         if (isSignedBy(this)) {
             return this;

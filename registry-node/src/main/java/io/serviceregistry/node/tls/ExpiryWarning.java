@@ -13,7 +13,7 @@ final class ExpiryWarning {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryWarning.class);
     private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
 
-    /** The same as in the alert rule and in {@code registryctl cluster status}. */
+    /** Number of days before expiry at which warnings start. Matches the alert rule and {@code registryctl cluster status}. */
     private static final int WARNING_DAYS = 14;
 
     private record Warning(X509Certificate certificate, long daysLeft) {}

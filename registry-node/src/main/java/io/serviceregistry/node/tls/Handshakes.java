@@ -11,9 +11,12 @@ import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What became of the beginnings of connections. Strangers cause failures at will, so few are logged and all are counted. Thread-safe. */
+/**
+ * Counts failed TLS handshakes and plaintext connections, and decides whether plaintext is allowed. Unauthenticated clients can cause
+ * failures at will, so logging is rate limited. Thread-safe.
+ */
 public final class Handshakes {
-    /** The first byte of TLS: a record of the handshake (RFC 8446, 5.1). No HTTP begins with it. */
+    /** The first byte of a TLS connection: the content type of a handshake record (RFC 8446, 5.1). No HTTP request starts with it. */
     public static final byte FIRST_BYTE = 22;
 
     private static final Logger LOG = LoggerFactory.getLogger(Handshakes.class);
@@ -33,7 +36,7 @@ public final class Handshakes {
         this.quietUntilNanos = new AtomicLong(clock.monotonicNanos());
     }
 
-    /** Whether a connection that has begun in plaintext may go on. */
+    /** Counts a plaintext connection, and returns whether {@code tls.mode} allows it. */
     public boolean admitPlaintext(String connection) {
         if (mode.takesPlaintext()) {
             plaintext.increment();
@@ -43,17 +46,19 @@ public final class Handshakes {
         return mode.takesPlaintext();
     }
 
-    /** A handshake has failed, at either end. */
+    /** Records a failed TLS handshake of an incoming or outgoing connection. */
     public void failed(String connection, Throwable why) {
         String said = why.getMessage();
-        // The JDK's words for an alert of two bytes that came unencrypted, from somebody who had no keys yet.
+        // The JDK reports this for an unencrypted two-byte alert from a peer that had not derived its keys yet.
         boolean left = said == null || said.contains("AEAD cipher fragment (2)");
         note(connection, left ? "the other end gave the handshake up" : String.valueOf(said));
     }
 
     /**
-     * When a connection is to end whose certificate names its caller: shortly before that expires, so that his next calls come with the renewed
-     * one. Streams go on for the grace of an aged connection. Who comes back with the same one keeps it to its end, and has a second to be told.
+     * Returns how long a connection with a client certificate may stay open, or empty if the client has no certificate identity. The
+     * connection is closed shortly before the certificate expires, so that the client reconnects with a renewed one; streams may continue
+     * for the usual grace period. A client that reconnects with the same certificate may stay until it expires, and for at least one
+     * second, so that it receives the error.
      */
     public Optional<Duration> findLifetime(SSLSession session) {
         return ClientCertificate.of(session).map(certificate -> {
@@ -63,12 +68,12 @@ public final class Handshakes {
         });
     }
 
-    /** How many have failed or were refused. */
+    /** Returns the number of failed handshakes and rejected plaintext connections. */
     public long failures() {
         return failed.sum();
     }
 
-    /** How many came in plaintext where they could have come by TLS. */
+    /** Returns the number of plaintext connections that were accepted although TLS was available. */
     public long inPlaintext() {
         return plaintext.sum();
     }

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Which node of a cluster a certificate is of: its one URI is {@code spiffe://CLUSTER/node/NODE}. A URI cannot be mistaken for the
- * host name of a workload, so the same authority may vouch for both.
+ * Maps between node ids and certificates. The certificate of a node has exactly one URI, {@code spiffe://CLUSTER/node/NODE}. A URI cannot
+ * be mistaken for the host name of a workload, so the same CA may issue certificates for both.
  */
 record NodeNames(String clusterId) {
-    /** Its number among the kinds of names (RFC 5280, 4.2.1.6). */
+    /** The type number of a URI in the subject alternative names (RFC 5280, 4.2.1.6). */
     private static final Integer URI_NAME = 6;
 
     String uriOf(String nodeId) {
@@ -29,7 +29,7 @@ record NodeNames(String clusterId) {
                 : Optional.empty();
     }
 
-    /** Whom it names, for a message. */
+    /** Returns the URI of a certificate for use in an error message, or the number of URIs if there is not exactly one. */
     static String describe(X509Certificate certificate) {
         List<String> uris = uris(certificate);
         return uris.size() == 1 ? Quoted.of(uris.get(0)) : uris.size() + " URIs";
@@ -43,7 +43,7 @@ record NodeNames(String clusterId) {
                     .map(name -> String.valueOf(name.get(1)))
                     .toList();
         } catch (CertificateParsingException | RuntimeException e) {
-            // The JDK throws the latter for an address that it cannot print.
+            // The JDK throws a RuntimeException for an IP address that it cannot format.
             return List.of();
         }
     }

@@ -9,11 +9,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Trusts the nodes of one cluster and nobody else; a node that dials must find the very node it asked for.
+ * A trust manager that accepts only the nodes of one cluster. For an outgoing connection, the certificate must belong to the expected node.
  *
- * <p>The "host" of an engine that dials is a node's id. No host names are compared: the JDK does that only in the checks of its own
- * trust manager that are given an engine, and around one that is not an {@link X509ExtendedTrustManager}. Whether the node is a member
- * at present is not asked: the log of a voter that lags may not know a new member yet.
+ * <p>The peer host of a client engine is a node id. Host names are not verified: the JDK does that only in the {@code SSLEngine} overloads
+ * of its own trust manager, and when it wraps a trust manager that is not an {@link X509ExtendedTrustManager}. Current membership is not
+ * checked, because a lagging voter may not know a new member yet.
  */
 final class NodeTrust extends X509ExtendedTrustManager {
     private final X509TrustManager roots;

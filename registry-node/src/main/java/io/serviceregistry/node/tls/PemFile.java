@@ -22,19 +22,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Certificates and private keys as text (RFC 7468), in the forms that OpenSSL, cert-manager and Vault write. What stands between
- * the blocks means nothing, so one file may have both.
+ * A PEM file (RFC 7468) with certificates or private keys, in the formats that OpenSSL, cert-manager and Vault write. Text between the
+ * blocks is ignored, and one file may contain both kinds.
  *
- * @param key the key of the configuration that names the file
+ * @param key the configuration key that names the file
  */
 record PemFile(String key, Path path, String text) {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
 
-    /** Whitespace, no-break spaces in UTF-8 or Latin-1, and line breaks that JSON or a variable left as escapes. */
+    /**
+     * Matches the characters to strip from Base64 text: whitespace, no-break spaces in UTF-8 or Latin-1, and escaped line breaks left by
+     * JSON or an environment variable.
+     */
     private static final Pattern NOT_BASE64 =
             Pattern.compile("\\s|\\xC2?\\xA0|\\xE2[\\x80\\x81][\\x80-\\xBF]|\\\\[rn]");
 
-    private static final int MAX_BYTES = 4 << 20; // all public roots together have a quarter of a megabyte
+    private static final int MAX_BYTES = 4 << 20; // all public root certificates together take 250 KB
     private static final int DER_SEQUENCE = 0x30;
 
     static PemFile read(String key, Path path) throws UnusableFilesException {
@@ -43,7 +46,8 @@ record PemFile(String key, Path path, String text) {
             if (bytes.length > MAX_BYTES) {
                 throw new UnusableFilesException(key, path, "has more than " + MAX_BYTES + " bytes");
             }
-            // The blocks are ASCII, and so is UTF-16 without its zeros. The text between them may have any encoding.
+            // PEM blocks are ASCII, and so is UTF-16 once its zero bytes are removed. The text between the blocks may
+            // have any encoding.
             String text = new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "");
             if (bytes.length > 1 && bytes[0] == DER_SEQUENCE && bytes[1] < 0 && !text.contains("-----BEGIN")) {
                 throw new UnusableFilesException(key, path, "is no PEM text (DER and PKCS #12 are not read)");
@@ -57,7 +61,7 @@ record PemFile(String key, Path path, String text) {
         }
     }
 
-    /** At least one, in the order of the file. */
+    /** Returns the certificates in file order. Throws if there is none. */
     List<X509Certificate> certificates() throws UnusableFilesException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks("CERTIFICATE")) {
@@ -71,7 +75,7 @@ record PemFile(String key, Path path, String text) {
         return certificates;
     }
 
-    /** The first private key, which must be the other half of this one. */
+    /** Returns the first private key in the file. Throws if it does not match the given public key. */
     PrivateKey privateKeyOf(PublicKey certified) throws UnusableFilesException {
         Block block = blocks("PRIVATE KEY").get(0);
         if (block.label().startsWith("ENCRYPTED") || block.body().contains("Proc-Type:")) {
@@ -112,7 +116,7 @@ record PemFile(String key, Path path, String text) {
         return blocks;
     }
 
-    /** Without the text, which may be a secret. */
+    /** Returns the configuration key and path, but not the contents, which may be secret. */
     @Override
     public String toString() {
         return key + ": " + path;

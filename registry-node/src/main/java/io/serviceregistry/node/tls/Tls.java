@@ -19,14 +19,23 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** The TLS of one node, as its listeners and channels ask for it with each connection. Thread-safe; only {@link #reload} blocks. */
+/**
+ * The TLS settings and current certificates of a node, which its listeners and outgoing channels fetch for each connection. Thread-safe;
+ * only {@link #reload} blocks.
+ */
 public final class Tls {
-    /** Dialled in place of a node's id where it is not known who answers. No node has this id. */
+    /**
+     * A placeholder node id that accepts any node of the cluster, for connecting to an address whose node is unknown. No real node has this
+     * id.
+     */
     public static final String ANY_NODE = "*";
 
     public static final List<String> VERSIONS = List.of("TLSv1.3", "TLSv1.2");
 
-    /** Ten minutes of an hour: a backup or a snapshot that is under way gets to its end. */
+    /**
+     * The grace period is the maximum connection age divided by this: 10 minutes for one hour, enough for a running backup or snapshot
+     * transfer to finish.
+     */
     private static final int SHARE_OF_GRACE = 6;
 
     private final TlsConfig config;
@@ -35,7 +44,7 @@ public final class Tls {
     private final @Nullable Certificates certificates;
     private final boolean plaintextBeyondLoopback;
 
-    /** Reads the files, unless the mode is off. */
+    /** Loads the certificate files, unless {@code tls.mode} is off. */
     public Tls(NodeConfig node, Clock clock) throws StartException {
         this.config = node.tls();
         this.names = new NodeNames(node.cluster().configuredId());
@@ -57,22 +66,25 @@ public final class Tls {
         return config.mode();
     }
 
-    /** For a connection with another node, at either end. Not while the mode is off. */
+    /** Returns the TLS context for incoming and outgoing connections between nodes. Must not be called if TLS is off. */
     public SSLContext forNodes() {
         return Objects.requireNonNull(certificates).current().forNodes();
     }
 
-    /** For a connection of a client. Not while the mode is off. */
+    /** Returns the TLS context for client connections. Must not be called if TLS is off. */
     public SSLContext forClients() {
         return Objects.requireNonNull(certificates).current().forClients();
     }
 
-    /** After which a connection takes no new calls, so that certificates are shown again. */
+    /** Returns the age at which a connection stops accepting new calls, which forces the other side to present its certificate again. */
     public Duration connectionAge() {
         return config.connectionAge();
     }
 
-    /** How long its calls may go on after that: streams of Raft, watches and renewals never end by themselves. */
+    /**
+     * Returns how long calls may continue after their connection has reached its maximum age. A limit is needed because Raft, watch and
+     * renewal streams never finish.
+     */
     public Duration connectionGrace() {
         return config.connectionAge().dividedBy(SHARE_OF_GRACE);
     }
@@ -82,10 +94,11 @@ public final class Tls {
     }
 
     /**
-     * Why a message of a node is not taken: the handshake alone would let one node speak for another.
+     * Checks that a message comes from the node that it names as its sender, and returns the reason for rejecting it otherwise. The
+     * handshake alone would let one node impersonate another.
      *
-     * @param session of the connection by which it came; null in plaintext
-     * @param sender the node that the message says it is from
+     * @param session the TLS session of the connection, or null for plaintext
+     * @param sender the node id that the message claims
      */
     public Optional<String> findForgery(@Nullable SSLSession session, String sender) {
         if (session == null && mode().takesPlaintext()) {
@@ -98,7 +111,7 @@ public final class Tls {
                         + Quoted.of(sender));
     }
 
-    /** Takes files that have changed, if they are good. By one thread at a time. */
+    /** Reloads the certificate files if they have changed and are valid. Must be called by one thread at a time. */
     public void reload() {
         if (certificates != null) {
             certificates.look();

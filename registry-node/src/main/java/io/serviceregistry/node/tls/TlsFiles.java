@@ -12,12 +12,15 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** The files of a node as they were at one look. Equal when their texts are: times of files say nothing behind links that are swapped. */
+/**
+ * The contents of a node's certificate, key and CA files at one point in time. Compared by content, because modification times are
+ * unreliable if symbolic links are swapped.
+ */
 record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
-    /** The key exchange of TLS 1.3, as the JDK names it to trust managers. */
+    /** The authentication type that the JDK passes to trust managers for TLS 1.3. */
     private static final String KEY_EXCHANGE = "UNKNOWN";
 
-    /** Of a store that is never written. */
+    /** The password of the in-memory key store, which is never written to disk. */
     private static final char[] NO_PASSWORD = {};
 
     static TlsFiles read(TlsConfig config) throws UnusableFilesException {
@@ -31,7 +34,7 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
                         : ca);
     }
 
-    /** Refuses files with which other nodes, given the same roots, would refuse this one. */
+    /** Validates the node's certificate, and throws if other nodes with the same trusted roots would reject it. */
     void check(NodeNames names, String nodeId) throws UnusableFilesException {
         X509Certificate[] chain = chain();
         if (!names.findNode(chain[0]).equals(Optional.of(nodeId))) {
@@ -60,7 +63,7 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
         }
     }
 
-    /** New contexts, which know no session. */
+    /** Creates new TLS contexts with empty session caches. */
     TlsMaterial toMaterial(NodeNames names, Handshakes handshakes) throws UnusableFilesException {
         X509Certificate[] chain = chain();
         try {
@@ -87,7 +90,7 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
         return context;
     }
 
-    /** PKCS #12 would spend ten thousand rounds on hiding a key that never leaves the memory. */
+    /** Returns an empty JKS key store. PKCS #12 would spend 10,000 key derivation rounds on encrypting a key that never leaves memory. */
     static KeyStore emptyStore() throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);

@@ -3,9 +3,10 @@ package io.serviceregistry.node.tls;
 import javax.net.ssl.SSLContext;
 
 /**
- * What the files of one moment come to.
+ * The TLS contexts built from one version of the certificate files.
  *
- * <p>A caller who resumes a session shows no certificate, and sessions belong to a context. So new files make new contexts, or a
- * removed root would let its callers in for ever; and nodes have a context of their own, or a client's session would open their ports.
+ * <p>A client that resumes a session presents no certificate, and sessions belong to a context. New files therefore get new contexts, or
+ * clients of a removed CA could resume forever. Nodes have a separate context, or a client could resume its session on the peer and Raft
+ * ports.
  */
 record TlsMaterial(SSLContext forNodes, SSLContext forClients, Expiry expiry) {}

@@ -3,12 +3,12 @@ package io.serviceregistry.node.tls;
 import io.serviceregistry.node.config.TlsMode;
 
 /**
- * How a node uses TLS.
+ * The TLS status of a node.
  *
- * @param expiresAtMillis the wall time at which its certificate or a CA that it depends on expires; 0 without one
- * @param plaintextBeyondLoopback whether other machines may reach it in plaintext
+ * @param expiresAtMillis the wall-clock time at which its certificate or a CA that it depends on expires, or 0 if it has none
+ * @param plaintextBeyondLoopback whether other machines can connect to the node in plaintext
  */
 public record TlsStatus(TlsMode mode, long expiresAtMillis, boolean plaintextBeyondLoopback) {
-    /** Of a node that says nothing of it. */
+    /** The status of a node that does not use TLS or reports no TLS status. */
     public static final TlsStatus OFF = new TlsStatus(TlsMode.OFF, 0, false);
 }

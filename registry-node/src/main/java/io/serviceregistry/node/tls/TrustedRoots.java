@@ -10,7 +10,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** Trusts the CA certificates in one PEM file, and no others. */
+/** Creates TLS contexts and trust managers that trust only the CA certificates in one PEM file. */
 public final class TrustedRoots {
     private TrustedRoots() {}
 

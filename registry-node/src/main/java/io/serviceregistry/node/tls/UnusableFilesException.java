@@ -3,7 +3,10 @@ package io.serviceregistry.node.tls;
 import io.serviceregistry.node.config.Quoted;
 import java.nio.file.Path;
 
-/** The files of TLS cannot be used. The message is one line with key, file and rule, and has nothing of a private key. */
+/**
+ * Thrown if a certificate, key or CA file cannot be used. The one-line message includes the configuration key, the path and the problem,
+ * and never any part of a private key.
+ */
 final class UnusableFilesException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,7 +1,7 @@
 /**
- * One source of certificates for all ports of a node, and for its calls to other nodes. A node is known by the URI in its
- * certificate; files are read again while it runs. Everything here is the JDK's TLS, so that the Netty of the doors and the Netty
- * inside Ratis take the same objects.
+ * Loads the certificates for all ports of a node and for its connections to other nodes, and reloads them at run time. A node is identified
+ * by the URI in its certificate. Uses only the JDK's TLS classes, so that the same objects work with the Netty of the protocol servers and
+ * the shaded Netty in Ratis.
  */
 @NullMarked
 package io.serviceregistry.node.tls;

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The budget has 8 MiB, of which one kind of response may use 6. */
+/** Tests a response memory pool of 8 MiB, of which one kind of response may use 6 MiB. */
 class ResponseBudgetTest {
     private static final int MIB = 1 << 20;
 
@@ -173,7 +173,7 @@ class ResponseBudgetTest {
         assertThatExceptionOfType(ResponseBudgetException.class).isThrownBy(call::run);
     }
 
-    /** The first letter of a name is its caller. */
+    /** Opens a reservation. The first letter of the name identifies the caller. */
     private Reservation open(String name) {
         return budget.open(name.substring(0, 1), () -> disconnected.add(name));
     }

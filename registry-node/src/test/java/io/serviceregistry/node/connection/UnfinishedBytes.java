@@ -5,11 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 
-/** What requests hold of a room. They give it back some time after their caller has seen the end, and after their seat is free. */
+/**
+ * Waits for the request memory of a port to be released, which can happen after the client has seen the call finish and after the
+ * connection slot is free.
+ */
 public final class UnfinishedBytes {
     private UnfinishedBytes() {}
 
-    /** Tries whether the whole room can be had, so nobody else may need it meanwhile. */
+    /** Waits until no request memory is in use. Probes by reserving all of it, so no request may be in progress meanwhile. */
     public static void awaitNone(ConnectionRoom room) {
         long whole = room.limits().unfinishedBytes();
         await().pollInterval(Duration.ofMillis(10))

@@ -9,12 +9,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Asks, and then freezes: its system takes what has room there, and nothing more. */
+/** A raw socket client that sends requests and then stops reading, so that only the kernel's socket buffers accept response data. */
 public final class FrozenReader implements AutoCloseable {
-    /** More than the systems of both sides have room for. */
+    /** A response size that exceeds the socket buffers of both sides. */
     public static final int ANSWER_BYTES = 16 << 20;
 
-    /** For these to be full. Where it takes longer, the reader has not frozen yet, and ends in good order. */
+    /** Time to wait for the socket buffers to fill. If they take longer, the connection is not stalled yet and closes normally. */
     public static final Duration TO_FREEZE = Duration.ofSeconds(2);
 
     private static final int DATA = 0;
@@ -42,7 +42,7 @@ public final class FrozenReader implements AutoCloseable {
         return new FrozenReader(port, request.toByteArray());
     }
 
-    /** Calls a method with an empty message. */
+    /** Calls a gRPC method with an empty message. */
     public static FrozenReader ofGrpc(int port, String method) throws IOException {
         ByteArrayOutputStream request = http2();
         frame(request, HEADERS, END_OF_HEADERS, 1, headers("POST", "/" + method));
@@ -50,7 +50,7 @@ public final class FrozenReader implements AutoCloseable {
         return new FrozenReader(port, request.toByteArray());
     }
 
-    /** Asks so many times, up to 128, and keeps the windows of all streams shut. */
+    /** Sends up to 128 HTTP/2 GET requests, with a flow-control window of zero on every stream. */
     public static FrozenReader ofShutHttp2(int port, String path, int times) throws IOException {
         ByteArrayOutputStream request = shutHttp2();
         for (int stream = 1; stream < 2 * times; stream += 2) {
@@ -59,7 +59,7 @@ public final class FrozenReader implements AutoCloseable {
         return new FrozenReader(port, request.toByteArray());
     }
 
-    /** The same with calls of a method, each with an empty message. */
+    /** Makes up to 128 gRPC calls with an empty message, with a flow-control window of zero on every stream. */
     public static FrozenReader ofShutGrpc(int port, String method, int times) throws IOException {
         ByteArrayOutputStream request = shutHttp2();
         for (int stream = 1; stream < 2 * times; stream += 2) {
@@ -69,7 +69,10 @@ public final class FrozenReader implements AutoCloseable {
         return new FrozenReader(port, request.toByteArray());
     }
 
-    /** The bytes of up to 128 requests on a connection with open windows: gRPC calls if there is a framed message, else GET requests. */
+    /**
+     * Returns the bytes of up to 128 requests on a connection with maximum flow-control windows: gRPC calls if a framed message is given,
+     * and otherwise GET requests.
+     */
     public static byte[] http2Requests(String path, byte[] message, int times) {
         ByteArrayOutputStream request = http2();
         boolean get = message.length == 0;
@@ -87,7 +90,7 @@ public final class FrozenReader implements AutoCloseable {
         return request.toByteArray();
     }
 
-    /** Reads until so many answers of HTTP/2 have begun. That opens no window. */
+    /** Reads until the headers of the given number of HTTP/2 responses have arrived. Sends no window update. */
     public void awaitHeaders(int answers) throws IOException {
         socket.setSoTimeout(30_000);
         DataInputStream in = new DataInputStream(socket.getInputStream());
@@ -105,7 +108,7 @@ public final class FrozenReader implements AutoCloseable {
         return request;
     }
 
-    /** Windows as large as they may be: RFC 9113, 3.4, 6.5 and 6.9. */
+    /** Returns an HTTP/2 connection preface with maximum flow-control windows (RFC 9113, 3.4, 6.5 and 6.9). */
     private static ByteArrayOutputStream http2() {
         ByteArrayOutputStream request = new ByteArrayOutputStream();
         request.writeBytes(ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
@@ -130,7 +133,7 @@ public final class FrozenReader implements AutoCloseable {
         return headers.toByteArray();
     }
 
-    /** RFC 7541, 6.2.2. */
+    /** Writes an HPACK literal header field without indexing (RFC 7541, 6.2.2). */
     private static void header(ByteArrayOutputStream to, String name, String value) {
         to.write(0);
         to.write(name.length());

@@ -40,7 +40,7 @@ class PacedReadingTest {
         assertThat(connection.config().isAutoRead()).isTrue();
     }
 
-    /** As TLS does after records without plaintext, whoever has switched reading off. */
+    /** The TLS handler requests a read after records without application data, even if {@code autoRead} is off. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aHandlerThatAsksForMoreWaitsAsLong(boolean autoRead) {

@@ -29,7 +29,7 @@ class UnfinishedRequestsTest {
                 @Override
                 public int onDataRead(ChannelHandlerContext ctx, int stream, ByteBuf data, int padding, boolean end) {
                     ends.add(end);
-                    kept.add(data.retain()); // as gRPC does
+                    kept.add(data.retain()); // gRPC retains frames too
                     return padding;
                 }
             })

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Messages that come faster than the threads of calls parse them. */
+/** Tests request messages that arrive faster than the call threads can parse them. */
 @SuppressWarnings("NullAway.Init") // set before each test
 class BusyThreadsTest {
     private static final int ROOM_BYTES = 256 << 10;
@@ -155,7 +155,7 @@ class BusyThreadsTest {
         occupy(pool);
 
         Future<RegisterResponse> write = register(paddingBytes);
-        begun("identity"); // a renewal behind it on the same connection
+        begun("identity"); // a later renewal on the same connection
 
         assertThat(write).isNotDone();
         free.complete(true);
@@ -178,7 +178,10 @@ class BusyThreadsTest {
                 .withMessageContaining("INVALID_ARGUMENT");
     }
 
-    /** Returns when the thread is taken: until then it may still be at a call, and gRPC gives it each further message of that call. */
+    /**
+     * Blocks the executor's thread, and returns once it is blocked. Until then the thread may still be running a call, and gRPC would pass
+     * it further messages of that call.
+     */
     private void occupy(ExecutorService thread) {
         CompletableFuture<Boolean> taken = new CompletableFuture<>();
         thread.execute(() -> {
@@ -189,8 +192,9 @@ class BusyThreadsTest {
     }
 
     /**
-     * gRPC queues the length of a compressed message by itself ({@code MessageFramer.writeBufferChain}), so a frame may end behind it. What
-     * the thread of the connection says itself leaves together, up to 128 such pieces ({@code WriteQueue.flush}).
+     * Runs the sends on the client's event loop, so that up to 128 writes are flushed together ({@code WriteQueue.flush}). Otherwise a
+     * frame could end after the length prefix of a compressed message, which gRPC queues separately
+     * ({@code MessageFramer.writeBufferChain}).
      */
     private void inOneFrame(Runnable saying) {
         assertThat(sender.submit(saying)).succeedsWithin(Duration.ofSeconds(30));

@@ -35,7 +35,7 @@ class EncodedInstancesTest {
                 LogEntry entry = log.next(registry.image());
                 registry.apply(entry.header(), entry.commands());
                 compared += compare(encoded, view(registry));
-                compare(encoded, former); // as by a reader who is late
+                compare(encoded, former); // a reader with a stale view
                 former = view(registry);
             }
             assertThat(compared).isGreaterThan(100);
@@ -50,7 +50,7 @@ class EncodedInstancesTest {
             registry.register("a/i-" + i);
             compare(small, view(registry));
         }
-        // A thousand bytes are three instances at most, and there are two generations.
+        // Each of the two generations holds at most three instances in 1,000 bytes.
         assertThat(small.size()).isBetween(1, 8);
     }
 

@@ -40,12 +40,12 @@ class EncodedSelectionsTest {
 
     private final EncodedSelections selections = new EncodedSelections(new EncodedInstances());
 
-    /** Whatever was kept from whichever state: what is read is what a registry that keeps nothing would answer. */
+    /** Whichever states the cache was filled from, every result equals the one computed without a cache. */
     @Test
     void everyAnswerIsAsIfNothingWereKept() {
         Seeds.check(EncodedSelectionsTest.class, 8, seed -> {
             SplittableRandom random = new SplittableRandom(seed);
-            // Sometimes so small that what is kept turns over all the time.
+            // Sometimes use a cache so small that its generations rotate constantly.
             EncodedSelections kept =
                     new EncodedSelections(new EncodedInstances(), random.nextInt(3) == 0 ? 5_000 : 1 << 20);
             LoggedRegistry registry = new LoggedRegistry();
@@ -60,7 +60,7 @@ class EncodedSelectionsTest {
                 }
                 ReadView current = view(registry);
                 for (int reads = random.nextInt(4); reads > 0; reads--) {
-                    // Now and then by a reader who is late.
+                    // Occasionally read from a stale view.
                     compared += compare(kept, random.nextInt(4) == 0 ? former : current, random);
                 }
                 former = current;
@@ -127,7 +127,7 @@ class EncodedSelectionsTest {
         assertThat(overridden.selection().instances()).hasSize(4);
 
         registry.advance(Fixtures.TTL_MILLIS);
-        registry.expireAll(); // a storm
+        registry.expireAll(); // a mass expiry
         EncodedSelection held = of(view(registry));
         assertThat(held.selection().held()).isTrue();
         assertThat(read(held.withoutLeases(whole(held)))).hasSize(4).allMatch(Instance::getHeld);
@@ -141,7 +141,7 @@ class EncodedSelectionsTest {
             registry.register("s-" + i + "/i");
             small.of(view(registry).view(), Fixtures.service("s-" + i), CHOICES.get(0));
         }
-        // Ten thousand bytes are eight of such services at most, and there are two generations.
+        // Each of the two generations holds at most eight such services in 10,000 bytes.
         assertThat(small.size()).isBetween(1, 20);
 
         registry.registerMany("large", 20, Fixtures.TTL_MILLIS, 60_000);
@@ -152,7 +152,7 @@ class EncodedSelectionsTest {
         assertThat(small.size()).as("too large to be kept").isEqualTo(before);
     }
 
-    /** The field that is put together here is the one of the public response. */
+    /** The pre-encoded instance list must have the same field number and wire type as the field of {@code DiscoverResponse}. */
     @Test
     void theListIsTheFieldOfThePublicResponse() {
         FieldDescriptor here = EncodedInstanceList.getDescriptor().findFieldByName("instances");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Streams of gRPC's own services, and a node that stops. */
+/** Tests that health and reflection streams are closed when the node stops. */
 class EndingStreamsTest {
     private TestedDoor door;
 
@@ -59,7 +59,7 @@ class EndingStreamsTest {
         assertThat(Errors.info(heard.end.join()).getReason()).isEqualTo("STOPPING");
     }
 
-    /** A caller that notes what it hears. */
+    /** Records the messages and the final error of a stream. */
     private static final class Heard<R> implements StreamObserver<R> {
         private final List<R> messages = new CopyOnWriteArrayList<>();
         private final CompletableFuture<Throwable> end = new CompletableFuture<>();

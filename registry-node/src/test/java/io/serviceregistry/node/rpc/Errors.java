@@ -8,7 +8,7 @@ import io.grpc.protobuf.StatusProto;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What an error of a call says beyond its code. */
+/** Extracts the {@code ErrorInfo} and {@code RetryInfo} details from a gRPC error. */
 final class Errors {
     private Errors() {}
 

@@ -21,7 +21,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Callers who ask for much and freeze: not even the end of their calls is taken. */
+/** Tests clients that request a large response and then stop reading their socket, so that not even a stream reset reaches them. */
 class FrozenCallersIntegrationTest {
     private static final MethodDescriptor<Empty, BytesValue> LARGE = MethodDescriptor.<Empty, BytesValue>newBuilder()
             .setType(MethodType.UNARY)

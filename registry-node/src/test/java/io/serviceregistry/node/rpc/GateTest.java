@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every gRPC method, with the right that it needs and the action that it asks the gate for. One that is not here fails the build. */
+/**
+ * Lists every gRPC method with its required permission and its admission control action. A method that is missing from the table fails the
+ * build.
+ */
 class GateTest {
     private static final List<Row> TABLE = List.of(
             new Row("Register", Right.REGISTER, Action.REGISTER),
@@ -124,7 +127,7 @@ class GateTest {
                 .flatMap(service -> service.bindService().getServiceDescriptor().getMethods().stream());
     }
 
-    /** By the first thing that comes back. */
+    /** Calls the method, and derives the authorization result from its first response or its final status. */
     private static <Q, A> Verdict call(MethodDescriptor<Q, A> method, String token) throws Exception {
         CompletableFuture<String> reason = new CompletableFuture<>();
         ClientCall<Q, A> call = door.channel(token).newCall(method, CallOptions.DEFAULT);
@@ -163,7 +166,8 @@ class GateTest {
         String text = name.equals("RenewRequest") || name.equals("KeepAliveRequest")
                 ? "lease_ids: 1"
                 : Objects.requireNonNull(WrongRequests.GOOD.get(name), name);
-        TextFormat.merge(text.replace("client_id: 'c'", "client_id: '" + name + "'"), request); // none repeats another
+        // a distinct id avoids deduplication
+        TextFormat.merge(text.replace("client_id: 'c'", "client_id: '" + name + "'"), request);
         return method.parseRequest(request.build().toByteString().newInput());
     }
 }

@@ -66,7 +66,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls over real sockets, with a log of one node behind the ports. */
+/** Tests the gRPC API over real sockets, backed by a single-node in-memory log. */
 class GrpcDoorTest {
     private static final InstanceKey KEY =
             InstanceKey.newBuilder().setService("payments").setInstanceId("i-1").build();
@@ -408,7 +408,7 @@ class GrpcDoorTest {
         Deadline belowTheCap = Deadline.after(29, TimeUnit.SECONDS);
         door.registration().withDeadline(belowTheCap).register(request);
         long leftMillis =
-                belowTheCap.timeRemaining(TimeUnit.MILLISECONDS); // the node had no less, however long it took
+                belowTheCap.timeRemaining(TimeUnit.MILLISECONDS); // the node had at least this much time left
         assertThat(door.log.last().budget()).isBetween(CallBudget.of(leftMillis - 1), Duration.ofMillis(28_900));
 
         assertThat(CallBudget.of(200)).isEqualTo(Duration.ofMillis(180));

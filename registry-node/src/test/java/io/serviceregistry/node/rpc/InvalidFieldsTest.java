@@ -38,7 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every field of every request has a rule or is free; what breaks a rule is told, and nothing of it is proposed. */
+/**
+ * Tests that every field of every request is either validated or listed as unconstrained, and that an invalid request is rejected without
+ * being proposed to the log.
+ */
 class InvalidFieldsTest {
     private static final List<ServiceDescriptor> SERVICES = List.of(
             RegistrationServiceGrpc.getServiceDescriptor(),
@@ -154,13 +157,14 @@ class InvalidFieldsTest {
     @ParameterizedTest
     @MethodSource("requests")
     void goodRequestIsGood(String request) throws Exception {
-        // Otherwise the rows would prove nothing: each breaks one rule of a request that keeps all others.
+        // Each test case must break exactly one rule of an otherwise valid request, or it proves nothing.
         try (TestedDoor own = TestedDoor.open()) {
             Throwable thrown = catchThrowable(() -> call(own, request, good(request)));
             Status.Code code = thrown == null
                     ? Status.Code.OK
                     : Status.fromThrowable(thrown).getCode();
-            // The instance may be missing, the service not held, and the caller no operator.
+            // A valid request may still fail: the instance may not exist, the service may not be in self-preservation,
+            // or the caller may not be an operator.
             assertThat(code)
                     .isIn(
                             Status.Code.OK,
@@ -171,7 +175,7 @@ class InvalidFieldsTest {
     }
 
     static List<String> requests() {
-        // A good renewal needs a lease; without one it breaks a rule, and a row says so.
+        // The base renewal requests have no lease id, which is invalid and has its own test case.
         return METHODS.keySet().stream()
                 .filter(request -> !request.equals("RenewRequest") && !request.equals("KeepAliveRequest"))
                 .toList();
@@ -242,7 +246,7 @@ class InvalidFieldsTest {
         return ((PrototypeMarshaller<Message>) method.getRequestMarshaller()).getMessagePrototype();
     }
 
-    @SuppressWarnings("unchecked") // whatever the method, its requests and responses are messages
+    @SuppressWarnings("unchecked") // every request and response is a Message
     private static Map<String, MethodDescriptor<Message, Message>> methods() {
         Map<String, MethodDescriptor<Message, Message>> methods = new LinkedHashMap<>();
         SERVICES.forEach(service -> service.getMethods().forEach(method -> {

@@ -4,13 +4,13 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 
 /**
- * A channel with a small flow-control window, so that an answer waits at the node until it is asked for. With gRPC's
- * own window, a caller takes a mebibyte before that.
+ * Creates gRPC channels with a small flow-control window, so that a response stays on the server until the test requests it. With the
+ * default window, the client would buffer 1 MiB first.
  */
 final class NarrowChannel {
     private NarrowChannel() {}
 
-    /** To a port on loopback. The test shuts the channel down. */
+    /** Returns a channel to a loopback port. The caller must shut it down. */
     static ManagedChannel to(int port, int windowBytes) {
         return NettyChannelBuilder.forAddress(TestedDoor.loopback("", port).address())
                 .usePlaintext()

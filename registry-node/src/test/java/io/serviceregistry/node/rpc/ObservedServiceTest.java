@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is told of calls, over a real connection. */
+/** Tests which call outcomes are reported for metrics, over a real connection. */
 class ObservedServiceTest {
     private final List<String> told = new CopyOnWriteArrayList<>();
     private final ManualClock clock = new ManualClock();

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A gRPC server on loopback for the time of one test. It has one service, whose answers count in the test's budget. */
+/**
+ * A JUnit extension that runs a gRPC server on loopback for one test. The server has one service, whose responses count against the given
+ * memory pool.
+ */
 final class PacedGrpcServer implements BeforeEachCallback, AfterEachCallback {
     private final GrpcServer server;
 

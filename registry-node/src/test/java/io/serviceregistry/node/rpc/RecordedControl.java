@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Does all that it is told, and remembers it. */
+/** A fake {@link ClusterControl} that records every request and reports success. */
 public final class RecordedControl implements ClusterControl {
     public final List<Optional<String>> transfers = new ArrayList<>();
     public final List<Member> added = new ArrayList<>();

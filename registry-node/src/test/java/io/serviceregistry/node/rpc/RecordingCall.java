@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The server's side of a call without a network: notes what it is told, and is ready when the test says so. */
+/** A fake server-side gRPC call that records everything sent to it. The test controls whether it is ready. */
 final class RecordingCall<R> extends ServerCallStreamObserver<R> {
     final List<R> responses = new ArrayList<>();
     int requested;

@@ -57,7 +57,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the caller "pay" sees of a closed registry with the leases 1 of orders, 2 of payments and 3 of payroll. */
+/**
+ * Tests what the caller "pay" may access while access control is enforced. Leases 1, 2 and 3 belong to the services orders, payments and
+ * payroll.
+ */
 class RightsDoorTest {
     private static final int BUDGET = 10;
     private static final String PAY = token("pay");
@@ -287,7 +290,7 @@ class RightsDoorTest {
         assertThat(last.toString()).contains("token:root").doesNotContain("next_page_token", hash("root"));
     }
 
-    /** In the log, and not yet in this node's view. */
+    /** Commits a command to the log, but keeps this node's view at the previous state. */
     private void unheard(Command command) {
         CatalogView before = door.log.views().current();
         door.operate(command);

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Many small answers on one connection. A request names the size of its answer; an empty one gets {@link #SMALL}. */
+/**
+ * Tests the memory accounting of many small responses on one connection. Each request specifies its response size, and an empty request
+ * gets {@link #SMALL}.
+ */
 @SuppressWarnings("NullAway.Init") // set before each test
 class SmallAnswersTest {
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -44,7 +47,7 @@ class SmallAnswersTest {
     private static final Int32Value EMPTY = Int32Value.getDefaultInstance();
     private static final BytesValue SMALL = BytesValue.of(ByteString.copyFrom(new byte[60_000]));
 
-    /** So many of these fit into the guaranteed eighth of the budget and its overdraft of a quarter. */
+    /** Number of small responses that fit into their guaranteed eighth of the memory pool plus the permitted excess of a quarter. */
     private static final int ALLOWED = 52;
 
     private static final MethodDescriptor<Int32Value, BytesValue> WRITE = method("Write", MethodType.UNARY);
@@ -65,7 +68,7 @@ class SmallAnswersTest {
 
     @BeforeEach
     void connect() {
-        channel = NarrowChannel.to(server.port(), 16 << 10); // less than an answer
+        channel = NarrowChannel.to(server.port(), 16 << 10); // smaller than one response
     }
 
     @AfterEach
@@ -145,7 +148,7 @@ class SmallAnswersTest {
     }
 
     private List<ClientCall<?, ?>> leaveUntaken(MethodDescriptor<Int32Value, BytesValue> method, int times) {
-        var unused = call(Int32Value.of(1)); // the node knows the window from here on
+        var unused = call(Int32Value.of(1)); // ensures that the server has the window size
         answered.set(0);
         List<ClientCall<?, ?>> calls = new ArrayList<>();
         for (int i = 0; i < times; i++) {

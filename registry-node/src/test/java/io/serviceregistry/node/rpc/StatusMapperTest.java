@@ -46,10 +46,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class StatusMapperTest {
-    /** Reasons that no code sends: a new one must be sent, or be listed here with its reason. */
+    /** Error reasons that the node never sends. A new reason must either be sent or be listed here with an explanation. */
     private static final Set<ErrorReason> RESERVED = EnumSet.of(
             ErrorReason.ERROR_REASON_UNSPECIFIED, // never sent
-            ErrorReason.UNRECOGNIZED); // not a reason, but what the generator adds
+            ErrorReason.UNRECOGNIZED); // added by the Protobuf code generator
 
     private static final Position POSITION = new Position(17, 23, 4, 1_000);
 
@@ -175,7 +175,7 @@ class StatusMapperTest {
                 .containsExactlyInAnyOrderEntriesOf(Map.of("revision", "0", "log_index", "41", "age_millis", "7"));
     }
 
-    /** One of each thing that use cases throw. */
+    /** Returns one example of each exception that API operations throw. */
     private static List<Throwable> everyFailure() {
         List<Throwable> failures = new ArrayList<>(List.of(
                 new InvalidFieldException("service", "", "1..255 bytes"),

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A stream whose caller takes an answer only when the test says so. */
+/** A client-side gRPC stream that reads a response only when the test requests one. */
 final class Talk<Q, R> {
     private static final int PATIENCE_SECONDS = 30;
 
@@ -54,7 +54,7 @@ final class Talk<Q, R> {
         return Objects.requireNonNull(answers.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "an answer");
     }
 
-    /** Takes all from now on: gRPC tells of an end only behind the answers that have come. */
+    /** Reads all remaining responses and returns the final status, which gRPC delivers only after them. */
     Status.Code awaitEnd() throws Exception {
         call.request(Integer.MAX_VALUE);
         return end.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getCode();

@@ -80,8 +80,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A whole gRPC door on loopback sockets, with a log of one node behind the ports. Fields may be set at any time. Other doors to the same
- * services are tested with it too.
+ * A complete gRPC server on loopback, backed by a single-node in-memory log. Tests may set its fields at any time. Also used to test other
+ * protocols that call the same services.
  */
 public final class TestedDoor implements AutoCloseable {
     public static final LimitsConfig LIMITS =
@@ -89,7 +89,7 @@ public final class TestedDoor implements AutoCloseable {
     public static final int HISTORY_CHANGES = 1_000;
     public static final int HISTORY_BYTES = 1 << 20;
     public static final int MAX_WATCHES = 3;
-    /** Of answers that are not yet taken. */
+    /** Size of the memory pool for unread responses. */
     public static final int ANSWER_BYTES = 4 << 20;
 
     static final Member N1 = member("n1", "10.0.0.1", Port.GRPC, Port.PEER, Port.RAFT, Port.HTTP);
@@ -103,12 +103,12 @@ public final class TestedDoor implements AutoCloseable {
     public final ManualReadiness readiness = new ManualReadiness();
     public volatile OptionalLong ageMillis = OptionalLong.of(250);
     volatile Duration lastReadBudget = Duration.ZERO;
-    /** What the node hears of only when it asks the leader. */
+    /** Runs before each read barrier, to simulate changes that the node learns of only from the leader. */
     public volatile Runnable beforeBarrier = () -> {};
-    /** What happens between two steps of a call. */
+    /** Runs at each admission check, to inject an event between two steps of a call. */
     public volatile Consumer<Action> atTheGate = action -> {};
 
-    /** Who asked the gate for what, in which order. */
+    /** The caller and action of each admission check, in order. */
     public final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
 
     public final AdmissionControl admission;
@@ -134,7 +134,7 @@ public final class TestedDoor implements AutoCloseable {
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
-    /** A caller at the gate. */
+    /** One recorded admission check. */
     public record Asked(Caller caller, Action action) {}
 
     private TestedDoor(BudgetConfig budgets, LimitsConfig limits, ForwardedWrites forwarded, ReadIndexes readIndexes)
@@ -242,14 +242,14 @@ public final class TestedDoor implements AutoCloseable {
         return AdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
     }
 
-    /** An operator has these applied, at the level of rights. */
+    /** Raises the feature level to the newest one, and applies the commands as an operator. */
     public void operate(Command... commands) {
         Stream.concat(Stream.of(new RaiseFeatureLevel(1, FeatureLevel.NEWEST)), Stream.of(commands))
                 .forEach(command -> log.submit(Lane.LEAVE, Gates.byOperator(command), Duration.ZERO)
                         .join());
     }
 
-    /** Its channel for a caller with this token. */
+    /** Returns a channel that sends the given bearer token with each call. */
     Channel channel(String token) {
         return ClientInterceptors.intercept(channel, Gates.showing(token));
     }
@@ -285,14 +285,14 @@ public final class TestedDoor implements AutoCloseable {
                 false);
     }
 
-    /** A barrier that has confirmed this moment's view, unless a test set another. */
+    /** A fake read barrier that returns the current view, once the {@code barrier} future of the test has completed. */
     private CompletableFuture<CatalogView> await(Duration budget) {
         lastReadBudget = budget;
         beforeBarrier.run();
         return barrier.thenApply(first -> log.views().current());
     }
 
-    /** Stops as a node does, with more time for the calls under way than any test has. */
+    /** Shuts the server down gracefully as a node does, with a drain timeout that no test reaches. */
     CompletableFuture<Void> drained() {
         return CompletableFuture.runAsync(() -> {
             try {

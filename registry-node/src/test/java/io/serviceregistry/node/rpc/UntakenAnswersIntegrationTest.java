@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Callers who ask for much and take nothing. */
+/** Tests clients that request large responses and do not read them. */
 class UntakenAnswersIntegrationTest {
     private static final DiscoverRequest LARGE =
             DiscoverRequest.newBuilder().setService("large").build();
@@ -52,7 +52,7 @@ class UntakenAnswersIntegrationTest {
     @BeforeEach
     void open() throws Exception {
         door = TestedDoor.open();
-        channel = NarrowChannel.to(door.server.port(), 1 << 12); // less than a part of a watch
+        channel = NarrowChannel.to(door.server.port(), 1 << 12); // smaller than one watch message
         for (int i = 0; i < INSTANCES; i++) {
             var unused = door.registration()
                     .register(RegisterRequest.newBuilder()
@@ -118,7 +118,7 @@ class UntakenAnswersIntegrationTest {
     void aWatchThatEndsWhileItWaitsKeepsNoMemory() {
         Reservation others = ResponseBudgets.fillStreams(door.answers);
         Reservation call = door.answers.open("caller", () -> {});
-        // Its reader never takes the end, so nothing closes the reservation.
+        // The client never reads the final status, so nothing closes the reservation.
         List<Throwable> ends = new ArrayList<>();
         MethodDescriptor watch = DiscoverRequest.getDescriptor()
                 .getFile()
@@ -150,7 +150,7 @@ class UntakenAnswersIntegrationTest {
         }
     }
 
-    /** Asks, and takes nothing until it is asked for the end. */
+    /** A lookup that does not read its response until the test requests the final status. */
     private final class Silent extends ClientCall.Listener<DiscoverResponse> {
         private final CompletableFuture<Status> end = new CompletableFuture<>();
         private final ClientCall<DiscoverRequest, DiscoverResponse> call =

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Callers who go on asking in a stream, and take no answers. */
+/** Tests clients that keep sending requests on a stream without reading the responses. */
 @SuppressWarnings("NullAway.Init") // set before each test
 class UntakenStreamsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    /** Of leases that nobody knows, so its answer names each. */
+    /** A request that renews unknown leases, so that its response lists every one of them. */
     private static final KeepAliveRequest UNKNOWN = KeepAliveRequest.newBuilder()
             .addAllLeaseIds(
                     LongStream.range(0, 10_000).mapToObj(i -> (1L << 40) + i).toList())

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Watches over real sockets. What a watch promises under any order of events is the business of {@code WatchSimulation}. */
+/** Tests watches over real sockets. {@code WatchSimulation} tests the watch guarantees under arbitrary event orders. */
 class WatchDoorTest {
     private static final WatchRequest PAYMENTS =
             WatchRequest.newBuilder().addServices("payments").build();
@@ -241,7 +241,7 @@ class WatchDoorTest {
         assertThat(WatchingCaller.watch(door, PAYMENTS).next().hasSynced()).isTrue();
     }
 
-    /** The threads of the hub are those of whoever changes something: what leaving callers made them throw would come out there. */
+    /** The watch hub runs on the writer's thread in this test, so an exception caused by a cancelled watch would fail the registration. */
     @Test
     void callersMayLeaveAtAnyStep() throws Exception {
         register("i-1");
@@ -261,7 +261,7 @@ class WatchDoorTest {
         WatchingCaller quick = WatchingCaller.watch(door, PAYMENTS);
         assertThat(quick.next().hasSynced()).isTrue();
         await().untilAsserted(() -> assertThat(door.hub.open()).isEqualTo(2));
-        // More than the stream's window, its buffer and the history hold.
+        // More data than the stream window, the send buffer and the change history can hold together.
         int changes = 3 * TestedDoor.HISTORY_BYTES / MUCH.length();
         for (int i = 0; i < changes; i++) {
             register("payments", "i-1", MUCH);
@@ -287,7 +287,7 @@ class WatchDoorTest {
         try (FrozenReader frozen = FrozenReader.ofShutGrpc(door.server.port(), watch, 1)) {
             await().untilAsserted(() -> assertThat(door.hub.counts().sent()).isPositive());
 
-            // Only a watch that has more to send is given up.
+            // A watch times out only if it has more data to send.
             await().untilAsserted(() -> {
                 IntStream.range(0, 60).forEach(second -> door.hub.tick());
                 assertThat(door.hub.counts().cut()).isEqualTo(1);

@@ -15,7 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A caller that watches through a door, and reads when it is told to. */
+/** A test client that opens a gRPC watch and queues its responses, with automatic or manual flow control. */
 final class WatchingCaller implements ClientResponseObserver<WatchRequest, WatchResponse>, AutoCloseable {
     private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -26,7 +26,7 @@ final class WatchingCaller implements ClientResponseObserver<WatchRequest, Watch
         this.reads = reads;
     }
 
-    /** Watches, and takes whatever comes. */
+    /** Opens a watch that reads all responses automatically. */
     static WatchingCaller watch(TestedDoor door, WatchRequest request) {
         return watch(door, "", request);
     }
@@ -35,7 +35,7 @@ final class WatchingCaller implements ClientResponseObserver<WatchRequest, Watch
         return begin(door.channel(token), request, true);
     }
 
-    /** Watches, and takes nothing. */
+    /** Opens a watch that reads no response until {@link #read} is called. */
     static WatchingCaller watchWithoutReading(TestedDoor door, WatchRequest request) {
         return begin(door.channel, request, false);
     }
@@ -54,7 +54,7 @@ final class WatchingCaller implements ClientResponseObserver<WatchRequest, Watch
         }
     }
 
-    /** Takes so many responses of a caller that does not read by itself. */
+    /** Requests the given number of responses, for a watch with manual flow control. */
     void read(int count) {
         Objects.requireNonNull(call).request(count);
     }
@@ -74,7 +74,7 @@ final class WatchingCaller implements ClientResponseObserver<WatchRequest, Watch
         failure.complete(new AssertionError("a watch does not end by itself"));
     }
 
-    /** What comes next. */
+    /** Waits for the next response and returns it. */
     WatchResponse next() throws InterruptedException {
         WatchResponse next = responses.poll(20, TimeUnit.SECONDS);
         assertThat(next)
@@ -87,7 +87,7 @@ final class WatchingCaller implements ClientResponseObserver<WatchRequest, Watch
         return responses.isEmpty();
     }
 
-    /** Why it ended. */
+    /** Returns a future of the error that closed the watch. */
     CompletableFuture<Throwable> failure() {
         return failure;
     }

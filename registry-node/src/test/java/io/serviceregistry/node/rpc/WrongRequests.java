@@ -9,16 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A wrong value for every field of every request of the public schema.
+ * Test cases with an invalid value for every field of every request of the public API.
  *
- * <p>A row names the request, the field of the schema it is about, what is merged into a good request in the text format, and
- * the path that the error must name. In the text, {@code @5@} stands for five letters, {@code *3(x #)*} for three times x with
- * the numbers 0..2 for {@code #}, and {@code !a.b} takes a field away.
+ * <p>A row has four columns: the request type, the field under test, the Protobuf text that is merged into a valid request, and the field
+ * path that the error must report. In the text, {@code @5@} expands to five letters, {@code *3(x #)*} to three copies of x with {@code #}
+ * replaced by 0..2, and {@code !a.b} clears a field.
  */
 final class WrongRequests {
-    /** One wrong request. */
+    /** One invalid request, and the field path that its error must report. */
     record Row(String request, String field, String text, String named) {
-        /** The wrong request, made of a good one. */
+        /** Returns the invalid request, derived from the given valid one. */
         Message applyTo(Message good) {
             Message.Builder builder = good.toBuilder();
             if (text.startsWith("!")) {
@@ -34,10 +34,10 @@ final class WrongRequests {
         }
     }
 
-    /** What the error of a bad page token names: it is no field's rule, but a reason of its own. */
+    /** Marks the cases that expect {@code INVALID_PAGE_TOKEN} instead of {@code INVALID_FIELD}. */
     static final String PAGE_TOKEN = "page token";
 
-    /** Fields of which every value is good. */
+    /** Request fields that accept any value. */
     static final Set<String> FREE = Set.of(
             "WatchRequest.resume.founding_id",
             "KeepAliveRequest.correlation_id",
@@ -254,7 +254,7 @@ final class WrongRequests {
             ListHistoryRequest | page_token | page_token: 'x' | page token
             """.lines().map(WrongRequests::row).toList();
 
-    /** The rows of every message that has a request id. */
+    /** Invalid values for every request that contains a request id. */
     static final List<Row> REQUEST_ID_ROWS = """
             * | client_id | client_id: '' | client_id
             * | client_id | client_id: 'a b' | client_id
@@ -265,7 +265,7 @@ final class WrongRequests {
             * | issued_at_millis | issued_at_millis: 18446744073709551615 | issued_at_millis
             """.lines().map(WrongRequests::row).toList();
 
-    /** The rows of every message that has an instance's key. */
+    /** Invalid values for every request that contains an instance key. */
     static final List<Row> KEY_ROWS = """
             * | namespace | namespace: 'a/b' | namespace
             * | service | service: '' | service
@@ -275,14 +275,14 @@ final class WrongRequests {
             * | instance_id | instance_id: '@256@' | instance_id
             """.lines().map(WrongRequests::row).toList();
 
-    /** The rows of every message that has a service's key. */
+    /** Invalid values for every request that contains a service key. */
     static final List<Row> SERVICE_ROWS = """
             * | namespace | namespace: 'a/b' service: 'a' | namespace
             * | service | service: '' | service
             * | service | service: '@256@' | service
             """.lines().map(WrongRequests::row).toList();
 
-    /** The rows of every message that has a zone's key. */
+    /** Invalid values for every request that contains a zone key. */
     static final List<Row> ZONE_ROWS = """
             * | namespace | namespace: 'a/b' zone: 'a' | namespace
             * | zone | zone: '' | zone
@@ -290,7 +290,7 @@ final class WrongRequests {
             * | zone | zone: '@65@' | zone
             """.lines().map(WrongRequests::row).toList();
 
-    /** The rows of every message that has a probe. */
+    /** Invalid values for every request that contains a probe. */
     static final List<Row> PROBE_ROWS = """
             * | kind |  | kind
             * | kind | kind: 99 | kind
@@ -319,7 +319,7 @@ final class WrongRequests {
             * | failures | kind: PROBE_KIND_HTTP failures: 4294967295 | failures
             """.lines().map(WrongRequests::row).toList();
 
-    /** The rows of every message that has read options. */
+    /** Invalid values for every request that contains read options. */
     static final List<Row> READ_ROWS = """
             * | consistency | consistency: 99 | consistency
             * | min_revision | min_revision: 1 | min_revision
@@ -335,7 +335,7 @@ final class WrongRequests {
 
     private WrongRequests() {}
 
-    /** Rows about a message, as rows about a field that holds it. */
+    /** Adapts the test cases of a nested message to the request field that contains it. */
     static List<Row> within(String request, String path, List<Row> rows) {
         return rows.stream()
                 .map(row -> new Row(
@@ -346,7 +346,7 @@ final class WrongRequests {
                 .toList();
     }
 
-    /** The rows of a probe, as rows about the checks in a field. */
+    /** Adapts the test cases of a probe to the health checks in the given request field. */
     static List<Row> ofProbesIn(String request, String field) {
         return PROBE_ROWS.stream()
                 .map(row -> new Row(

@@ -13,7 +13,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 
-/** Whatever an authority has written into a certificate, it names somebody by exactly its one URI, or nobody. */
+/** Tests that a certificate with arbitrary subject alternative names yields either its single URI as the identity, or no identity. */
 class CertificateNamesFuzzTest {
     private static final String N1 = "spiffe://test/node/n1";
     private static final NodeNames NODES = new NodeNames("test");
@@ -65,7 +65,7 @@ class CertificateNamesFuzzTest {
         assertThat(NodeNames.describe(certificate)).hasLineCount(1).hasSizeLessThan(1_000);
     }
 
-    /** A session that remembers nothing. */
+    /** Returns a stub TLS session with the given peer certificate, which caches no values. */
     private static SSLSession showing(X509Certificate certificate) {
         return (SSLSession) Proxy.newProxyInstance(
                 CertificateNamesFuzzTest.class.getClassLoader(),

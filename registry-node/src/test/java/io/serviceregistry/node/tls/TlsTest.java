@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Which files a node takes, at its start and while it runs, and what it says of the others. */
+/** Tests which certificate files a node accepts at startup and on reload, and how it reports invalid ones. */
 class TlsTest {
     private static final String N1 = "spiffe://test/node/n1";
 
@@ -338,7 +338,7 @@ class TlsTest {
                 .hasMessage("tls.key contains PEM data (expected: the path of a PEM file), from REGISTRY_TLS_KEY");
     }
 
-    /** What escapes a look at the files would end the node. */
+    /** An exception thrown by a reload would terminate the node. */
     @Test
     void noDamageOfAFileEscapesOrShowsTheKey() throws Exception {
         Tls tls = open();

@@ -137,7 +137,7 @@ class OpenApiTest {
         JsonNode discover = document.at("/paths")
                 .get("/v1/namespaces/{namespace}/services/{service}/instances")
                 .get("get");
-        assertThat(discover.get("description").asText()).startsWith("The instances of one service.");
+        assertThat(discover.get("description").asText()).startsWith("Returns the instances of one service.");
         assertThat(discover.get("parameters").findValuesAsText("name"))
                 .startsWith("namespace", "service", "filter")
                 .endsWith("with_lease_state", "If-None-Match")
