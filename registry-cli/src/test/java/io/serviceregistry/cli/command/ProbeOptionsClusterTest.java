@@ -51,7 +51,7 @@ class ProbeOptionsClusterTest {
                 "remove_after_millis":7200000,"probe":{"kind":"HTTP","endpoint":"admin","path":"/ready?a=b:c",\
                 "method":"POST","headers":{"Authorization":"(hidden)"},"statuses":[200,204],"body_contains":"",\
                 "skip_verify":false,"interval_millis":3600000,"timeout_millis":2000,"successes":1,"failures":3}""");
-        assertThat(run(2, "update shop p1 --probe tcp@other")).contains("an endpoint that the instance lacks");
+        assertThat(run(2, "update shop p1 --probe tcp@other")).contains("a probe refers to an unknown endpoint");
     }
 
     @Test

@@ -63,14 +63,14 @@ public final class ConnectionRoom {
      */
     public synchronized Optional<Seat> enter(InetAddress from) {
         if (open >= limits.files()) {
-            refusals.note(Limit.CONNECTIONS, from, open + " sockets are open");
+            refusals.note(Limit.CONNECTIONS, from, open + " sockets are already open");
             return Optional.empty();
         }
         if (waiting.size >= limits.handshakes()) {
             dismiss(
                     waiting.oldestOfTheMost(),
                     Limit.HANDSHAKES,
-                    "more than " + limits.handshakes() + " handshakes at once");
+                    "more than " + limits.handshakes() + " concurrent handshakes");
         }
         Seat seat = new Seat(this, from);
         waiting.add(seat);
@@ -86,7 +86,7 @@ public final class ConnectionRoom {
             turnAway(
                     seat,
                     Limit.CONNECTIONS_PER_ADDRESS,
-                    limits.perAddress() + " connections of one address",
+                    limits.perAddress() + " connections per address",
                     "limits.max-connections-per-address");
         } else if (waiting.remove(seat)) {
             served.add(seat);
@@ -107,11 +107,11 @@ public final class ConnectionRoom {
     }
 
     private void turnAway(Seat seat, Limit limit, String most, String key) {
-        String why = "this node takes " + most;
+        String why = "this node accepts at most " + most;
         if (forNodes) {
             dismiss(seat, limit, why);
         } else {
-            seat.turnAway(limit, why + " (" + key + ", or less by its heap and its limit of open files)");
+            seat.turnAway(limit, why + " (" + key + ", or lower if limited by the heap size or the open file limit)");
         }
     }
 

@@ -35,7 +35,12 @@ public final class Refusals {
         long nowNanos = clock.monotonicNanos();
         if (nowNanos - quietUntilNanos.getOrDefault(limit, nowNanos) >= 0) {
             quietUntilNanos.put(limit, nowNanos + LOG_EVERY_NANOS);
-            LOG.warn("Refused {} at the port for {}: {} ({} such so far)", from.getHostAddress(), room, why, count);
+            LOG.warn(
+                    "Rejected connection or request from {} on the {} port: {} ({} so far for this limit)",
+                    from.getHostAddress(),
+                    room,
+                    why,
+                    count);
         }
     }
 }

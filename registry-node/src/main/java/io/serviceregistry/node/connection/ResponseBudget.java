@@ -110,7 +110,7 @@ public final class ResponseBudget {
         long reserve = priority ? maxCallBytes / 8 : connection.calls.get() == 0 ? maxCallBytes / 16 : 0;
         if (callBytes.get() >= maxCallBytes + reserve) {
             throw new ResponseBudgetException(
-                    "the open calls of this node take " + maxCallBytes + " bytes already", maxCallBytes);
+                    "too many open calls: they use the memory limit of " + maxCallBytes + " bytes", maxCallBytes);
         }
         return new Reservation(this, connection.address().getHostAddress(), connection.calls, objectBytes, disconnect);
     }

@@ -44,7 +44,8 @@ public final class Seat {
         var unused = dismissed.thenRunAsync(close, thread);
         Duration time = limits().handshakeTime();
         late = thread.schedule(
-                () -> room.dismiss(this, Limit.HANDSHAKE_TIME, "no greeting within " + time.toSeconds() + " s"),
+                () -> room.dismiss(
+                        this, Limit.HANDSHAKE_TIME, "handshake not completed within " + time.toSeconds() + " s"),
                 time.toNanos(),
                 TimeUnit.NANOSECONDS);
     }
@@ -75,7 +76,9 @@ public final class Seat {
     public boolean hold(long bytes) {
         boolean fits = room.hold(bytes, heldBytes.addAndGet(bytes));
         if (!fits) {
-            met(Limit.REQUEST_MEMORY, "unfinished requests take more than " + limits().unfinishedBytes() + " bytes");
+            met(
+                    Limit.REQUEST_MEMORY,
+                    "buffered requests exceed the memory limit of " + limits().unfinishedBytes() + " bytes");
         }
         return fits;
     }

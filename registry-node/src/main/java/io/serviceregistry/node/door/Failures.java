@@ -198,7 +198,7 @@ public final class Failures {
 
     private static String message(Throwable cause) {
         return plainReason(cause) == ErrorReason.ERROR_REASON_INTERNAL
-                ? "the node failed in a way it did not expect; its log says how"
+                ? "internal error; see the node's log for details"
                 : String.valueOf(cause.getMessage());
     }
 
@@ -209,14 +209,17 @@ public final class Failures {
             case NOT_LEADER ->
                 new Failure(
                         ErrorReason.ERROR_REASON_NO_LEADER,
-                        "this node is not the leader: send the request to the leader that its status names",
+                        "this node is not the leader: send the request to the leader shown in its status",
                         Map.of());
             case OVERLOADED ->
-                new Failure(ErrorReason.ERROR_REASON_OVERLOADED, "a queue of this node is full", Map.of());
+                new Failure(
+                        ErrorReason.ERROR_REASON_OVERLOADED,
+                        "a request queue on this node is full; retry later",
+                        Map.of());
             case DEADLINE_PASSED ->
                 new Failure(
                         ErrorReason.ERROR_REASON_DEADLINE_PASSED,
-                        "the deadline passed before the request was logged",
+                        "the deadline passed before the request was written to the log",
                         Map.of());
             case STOPPING -> new Failure(ErrorReason.ERROR_REASON_STOPPING, "the node is stopping", Map.of());
         };
@@ -233,33 +236,35 @@ public final class Failures {
     private static String message(RejectedException rejected) {
         return switch (rejected.reason()) {
             case INSTANCE_NOT_FOUND -> "no such instance";
-            case INSTANCE_EXISTS -> "the instance is there, held by lease " + rejected.detail();
-            case LEASE_REPLACED -> "a newer registration holds the instance: this holder is fenced";
+            case INSTANCE_EXISTS -> "the instance already exists, with lease " + rejected.detail();
+            case LEASE_REPLACED -> "a newer registration has replaced the instance: this lease is fenced";
             case LEASE_UNKNOWN -> "the lease was removed or never granted";
             case REVISION_MISMATCH -> "the instance is at revision " + rejected.detail();
-            case TOO_MANY_INSTANCES -> "the service holds " + rejected.detail() + " instances already";
-            case TOO_MANY_REQUESTS_REMEMBERED -> rejected.detail() + " requests are remembered already";
-            case REQUEST_TOO_OLD -> "the request is older than the outcomes kept: it may have been applied";
+            case TOO_MANY_INSTANCES -> "the service has reached its limit of " + rejected.detail() + " instances";
+            case TOO_MANY_REQUESTS_REMEMBERED ->
+                "the deduplication table has reached its limit of " + rejected.detail() + " request ids";
+            case REQUEST_TOO_OLD -> "the request is too old to be deduplicated: it may have been applied";
             case DEADLINE_PASSED -> "the request reached the log after its deadline";
-            case REQUEST_ID_REUSED -> "the same request id came with a different request";
-            case REGISTRY_FULL -> "the registry holds " + rejected.detail() + " instances already";
+            case REQUEST_ID_REUSED -> "the request id was already used for a different request";
+            case REGISTRY_FULL -> "the registry has reached its limit of " + rejected.detail() + " instances";
             case OVERRIDE_NOT_FOUND -> "there is no such override";
             case UNAUTHENTICATED -> "the token is wrong, revoked or expired";
-            case PERMISSION_DENIED -> "the caller lacks the right";
-            case PERMISSION_CHANGED -> "rights have changed";
+            case PERMISSION_DENIED -> "the caller lacks the required permission";
+            case PERMISSION_CHANGED -> "permissions have changed";
             case GRANT_NOT_FOUND ->
-                "there is no such grant or token; an operator's token is a line in the file auth.operators of a node";
-            case TOKEN_EXISTS -> "another token has this name: revoke it, or choose another name";
-            case TOO_MANY_GRANTS -> "there are " + rejected.detail() + " grants already";
-            case CHECK_NOT_FOUND -> "the instance has no such check, or the check has another probe";
+                "no such grant or token; operator tokens are defined in the auth.operators file of each node";
+            case TOKEN_EXISTS -> "a token with this name already exists: revoke it, or choose another name";
+            case TOO_MANY_GRANTS -> "the registry has reached its limit of " + rejected.detail() + " grants";
+            case CHECK_NOT_FOUND -> "the instance has no such health check, or the check has a different probe";
             case PROBE_REFUSED ->
-                "a probe names an endpoint that the instance lacks, or is new or changed and has " + Probe.HIDDEN
-                        + " for the value of a header";
-            case SERVICE_NOT_HELD -> "the service is not held";
-            case TOO_MANY_OVERRIDES -> "there are " + rejected.detail() + " overrides of services and zones already";
+                "a probe refers to an unknown endpoint, or is new or changed and has " + Probe.HIDDEN
+                        + " as a header value";
+            case SERVICE_NOT_HELD -> "the service is not in self-preservation";
+            case TOO_MANY_OVERRIDES ->
+                "the registry has reached its limit of " + rejected.detail() + " service and zone overrides";
             case FEATURE_LEVEL_TOO_LOW ->
-                "it needs feature level " + rejected.detail()
-                        + ", which the cluster had not come to: a member runs an older version";
+                "the request requires feature level " + rejected.detail()
+                        + ", which the cluster has not reached: a member runs an older version";
         };
     }
 

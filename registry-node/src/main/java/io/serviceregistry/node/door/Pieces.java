@@ -22,8 +22,7 @@ public final class Pieces {
 
     private static final int MAX_JOINED_BYTES = 1_000 * JOINED_BELOW_BYTES;
 
-    @SuppressWarnings(
-            "JdkObsolete") // an ArrayDeque would retain its largest array, uncounted, until the stream closes
+    @SuppressWarnings("JdkObsolete") // an ArrayDeque would retain its largest array, uncounted, until the stream closes
     private final Queue<Integer> sizes = new LinkedList<>();
 
     private long bytes;

@@ -214,15 +214,15 @@ public final class UnfinishedRequests extends Http2FrameListenerDecorator {
 
     private void hold(int stream, long bytes) throws Http2Exception {
         if (bytes > 0 && !seat.hold(bytes)) {
-            throw Http2Exception.streamError(stream, Http2Error.ENHANCE_YOUR_CALM, "no room for the request");
+            throw Http2Exception.streamError(stream, Http2Error.ENHANCE_YOUR_CALM, "request memory limit exceeded");
         }
     }
 
     private void look(Channel connection) {
         Map.copyOf(byStream).forEach((stream, request) -> {
             if (request.messages == null && !request.ended && request.looks++ == LOOKS) {
-                String why =
-                        "no whole request within " + seat.limits().requestTime().toSeconds() + " s";
+                String why = "request not fully received within "
+                        + seat.limits().requestTime().toSeconds() + " s";
                 seat.met(Limit.REQUEST_TIME, why);
                 http2.onError(
                         connection.pipeline().context(http2),

@@ -281,7 +281,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         try {
             backupThreads.execute(() -> stream.write(from.view(), origin, headers.of(from)));
         } catch (RejectedExecutionException | OutOfMemoryError e) { // OutOfMemoryError: no thread could be started
-            stream.fail(new BackupRefusedException("as many backups as may be are under way on this node"));
+            stream.fail(new BackupRefusedException("too many backups are running on this node; retry later"));
         }
     }
 

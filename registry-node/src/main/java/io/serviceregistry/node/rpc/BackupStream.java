@@ -85,7 +85,7 @@ final class BackupStream {
             }
             if (left <= 0) {
                 throw new BackupRefusedException(
-                        "the backup was given up: nothing of it was taken for " + patience.toSeconds() + " s");
+                        "the backup was cancelled: the client read nothing for " + patience.toSeconds() + " s");
             }
             long step = Math.min(left, 1_000);
             try {

@@ -71,8 +71,8 @@ final class DirectCall<Q, R> extends ServerCall<Q, R> implements SchemaCalls.Str
             throw new InvalidFieldException(
                     "limit",
                     "too many",
-                    "fewer instances at a time, and page_token for the next: an answer by HTTP is made of " + maxBytes
-                            + " bytes at most, and this one has " + bytes.size());
+                    "a lower limit, and page_token for the next page: an HTTP response is limited to " + maxBytes
+                            + " encoded bytes, and this one has " + bytes.size());
         }
         try (InputStream bytes = method.getResponseMarshaller().stream(message)) {
             return as.getParserForType().parseFrom(bytes);

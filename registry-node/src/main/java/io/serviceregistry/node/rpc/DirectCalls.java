@@ -134,7 +134,8 @@ public final class DirectCalls implements SchemaCalls {
             if (cause == null && answer != null) {
                 future.complete(answer);
             } else {
-                future.completeExceptionally(cause == null ? new IllegalStateException("no answer") : cause);
+                future.completeExceptionally(
+                        cause == null ? new IllegalStateException("the call completed without a response") : cause);
             }
         }
     }

@@ -105,7 +105,7 @@ final class RoomForMessages extends ServerStreamTracer.Factory implements Server
             long before = receivedBytes;
             receivedBytes = before + wireBytes;
             if (!fits(wireBytes + (inflatedBytes < 0 ? INFLATER_BYTES : 0))) {
-                Objects.requireNonNull(call).cancel(new TimeoutException("no room for the request"));
+                Objects.requireNonNull(call).cancel(new TimeoutException("request memory limit exceeded"));
             }
         }
 

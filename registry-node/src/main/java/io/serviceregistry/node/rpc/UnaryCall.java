@@ -83,7 +83,7 @@ final class UnaryCall {
     static ErrorReason reason(Throwable thrown) {
         ErrorReason reason = Failures.describe(thrown).reason();
         if (reason == ErrorReason.ERROR_REASON_INTERNAL) {
-            LOG.error("A call failed in a way that nobody expected", Failures.cause(thrown));
+            LOG.error("Unexpected error in a gRPC call", Failures.cause(thrown));
         }
         return reason;
     }

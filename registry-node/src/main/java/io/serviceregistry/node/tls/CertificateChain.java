@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * schemas.
  */
 final class CertificateChain {
-    static final String SUPPORTED_KEYS = "a certificate for a key of RSA, Ed25519, or EC on P-256, P-384 or P-521";
+    static final String SUPPORTED_KEYS = "a certificate with an RSA, Ed25519, or EC (P-256, P-384 or P-521) key";
 
     private static final Set<String> ALGORITHMS = Set.of("RSA", "EdDSA", "Ed25519", "Ed448");
 

@@ -54,14 +54,14 @@ final class Certificates {
                 found.check(names, nodeId);
                 use(found);
                 LOG.info(
-                        "New files of TLS are in use; they are valid until {}",
+                        "Reloaded the TLS certificates; they are valid until {}",
                         material.expiry().time());
             }
             complaint = "";
         } catch (UnusableFilesException e) {
             if (!complaint.equals(e.getMessage())) {
                 complaint = String.valueOf(e.getMessage());
-                LOG.warn("The former files of TLS stay in use: {}", complaint);
+                LOG.warn("Failed to reload the TLS certificates; keeping the previous ones: {}", complaint);
             }
         }
         expiryWarning.check(material.expiry());

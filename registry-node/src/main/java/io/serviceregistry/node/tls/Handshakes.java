@@ -41,7 +41,7 @@ public final class Handshakes {
         if (mode.takesPlaintext()) {
             plaintext.increment();
         } else {
-            note(connection, "it speaks plaintext, and tls.mode is required");
+            note(connection, "the client sent plaintext, but tls.mode is required");
         }
         return mode.takesPlaintext();
     }
@@ -51,7 +51,7 @@ public final class Handshakes {
         String said = why.getMessage();
         // The JDK reports this for an unencrypted two-byte alert from a peer that had not derived its keys yet.
         boolean left = said == null || said.contains("AEAD cipher fragment (2)");
-        note(connection, left ? "the other end gave the handshake up" : String.valueOf(said));
+        note(connection, left ? "the peer aborted the handshake" : String.valueOf(said));
     }
 
     /**
@@ -84,7 +84,7 @@ public final class Handshakes {
         long untilNanos = quietUntilNanos.get();
         if (nowNanos - untilNanos >= 0 && quietUntilNanos.compareAndSet(untilNanos, nowNanos + LOG_EVERY_NANOS)) {
             LOG.warn(
-                    "A connection {} did not get through TLS: {} ({} such so far)",
+                    "TLS handshake failed on connection {}: {} ({} failures so far)",
                     connection,
                     Quoted.message(reason.substring(0, Math.min(reason.length(), MAX_REASON))),
                     failed.sum());

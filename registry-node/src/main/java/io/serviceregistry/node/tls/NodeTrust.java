@@ -73,12 +73,12 @@ final class NodeTrust extends X509ExtendedTrustManager {
         if (names.findNode(certificate)
                 .filter(node -> wanted.equals(Tls.ANY_NODE) || wanted.equals(node))
                 .isEmpty()) {
-            throw new CertificateException("the certificate names " + NodeNames.describe(certificate) + " (expected: "
-                    + names.uriOf(wanted) + ')');
+            throw new CertificateException("the certificate is issued for " + NodeNames.describe(certificate)
+                    + " (expected: " + names.uriOf(wanted) + ')');
         }
     }
 
     private static CertificateException withoutEngine() {
-        return new CertificateException("nodes meet through engines only");
+        return new CertificateException("node certificates can be verified only with an SSLEngine");
     }
 }

@@ -50,11 +50,11 @@ record PemFile(String key, Path path, String text) {
             // have any encoding.
             String text = new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "");
             if (bytes.length > 1 && bytes[0] == DER_SEQUENCE && bytes[1] < 0 && !text.contains("-----BEGIN")) {
-                throw new UnusableFilesException(key, path, "is no PEM text (DER and PKCS #12 are not read)");
+                throw new UnusableFilesException(key, path, "is not a PEM file (DER and PKCS #12 are not supported)");
             }
             return new PemFile(key, path, text);
         } catch (NoSuchFileException e) {
-            throw new UnusableFilesException(key, path, "is not there");
+            throw new UnusableFilesException(key, path, "does not exist");
         } catch (IOException e) {
             throw new UnusableFilesException(
                     key, path, "cannot be read (" + e.getClass().getSimpleName() + ": " + e.getMessage() + ')');
@@ -69,7 +69,7 @@ record PemFile(String key, Path path, String text) {
                 certificates.add((X509Certificate) CertificateFactory.getInstance("X.509")
                         .generateCertificate(new ByteArrayInputStream(block.bytes())));
             } catch (CertificateException | RuntimeException e) {
-                throw unusable("is damaged in certificate " + (certificates.size() + 1));
+                throw unusable("has a malformed certificate at position " + (certificates.size() + 1));
             }
         }
         return certificates;
@@ -79,15 +79,15 @@ record PemFile(String key, Path path, String text) {
     PrivateKey privateKeyOf(PublicKey certified) throws UnusableFilesException {
         Block block = blocks("PRIVATE KEY").get(0);
         if (block.label().startsWith("ENCRYPTED") || block.body().contains("Proc-Type:")) {
-            throw unusable("is encrypted (expected: a key without a password, in a file for the node alone)");
+            throw unusable("is encrypted (expected: a key without a password, in a file that only the node can read)");
         }
         try {
             byte[] pkcs8 =
                     block.label().equals("PRIVATE KEY") ? block.bytes() : PrivateKeys.toPkcs8(block.bytes(), certified);
             return PrivateKeys.otherHalf(pkcs8, certified);
         } catch (GeneralSecurityException | RuntimeException e) {
-            throw unusable("is not the key of the first certificate in " + TlsConfig.CERT
-                    + " (expected: its key, by RSA, EC or Ed25519)");
+            throw unusable("does not match the first certificate in " + TlsConfig.CERT
+                    + " (expected: its RSA, EC or Ed25519 private key)");
         }
     }
 
@@ -103,7 +103,7 @@ record PemFile(String key, Path path, String text) {
             String label = begin.group(1);
             end = text.indexOf("-----END " + label + "-----", begin.end());
             if (end < 0) {
-                throw unusable("is cut off: a " + label + " has no end");
+                throw unusable("is truncated: a " + label + " block has no END line");
             }
             if (label.endsWith(kind)) {
                 blocks.add(new Block(label, text.substring(begin.end(), end)));

@@ -107,7 +107,7 @@ public final class Tls {
         Optional<String> certified = Optional.ofNullable(session).flatMap(this::findNode);
         return certified.equals(Optional.of(sender))
                 ? Optional.empty()
-                : Optional.of("the certificate is of " + certified.orElse("no node") + ", the message of "
+                : Optional.of("the certificate belongs to " + certified.orElse("no node") + ", but the message is from "
                         + Quoted.of(sender));
     }
 

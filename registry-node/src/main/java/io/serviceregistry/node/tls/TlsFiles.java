@@ -38,8 +38,8 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
     void check(NodeNames names, String nodeId) throws UnusableFilesException {
         X509Certificate[] chain = chain();
         if (!names.findNode(chain[0]).equals(Optional.of(nodeId))) {
-            throw cert.unusable("names " + NodeNames.describe(chain[0]) + " (expected: the one URI "
-                    + names.uriOf(nodeId) + " in the first certificate)");
+            throw cert.unusable("is issued for " + NodeNames.describe(chain[0]) + " (expected: exactly one URI, "
+                    + names.uriOf(nodeId) + ", in the first certificate)");
         }
         Optional<String> unsupported = CertificateChain.findUnsupportedKey(chain[0]);
         if (unsupported.isPresent()) {

@@ -217,7 +217,7 @@ class BackupClusterTest {
         ClientCall<BackupRequest, BackupResponse> second = backupThatNobodyReads(cluster);
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThatThrownBy(() -> backup(cluster, "n1"))
-                        .hasMessageContaining("as many backups as may be are under way on this node"));
+                        .hasMessageContaining("too many backups are running on this node"));
         assertThat(register(cluster, "n1", "meanwhile").getLeaseId()).isPositive();
         assertThat(discovered(cluster, "n1")).containsKey("meanwhile");
 

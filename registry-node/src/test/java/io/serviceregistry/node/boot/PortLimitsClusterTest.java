@@ -61,7 +61,7 @@ class PortLimitsClusterTest {
             node.dialFrom(2 + i, i % 2 == 0 ? Port.GRPC : Port.HTTP).greet();
         }
 
-        assertClientsAreTold("this node takes 6 connections (limits.max-connections,");
+        assertClientsAreTold("this node accepts at most 6 connections (limits.max-connections,");
         assertThat(node.get("/livez")).startsWith("HTTP/1.1 200");
         assertThat(node.get("/metrics"))
                 .contains(
@@ -77,7 +77,8 @@ class PortLimitsClusterTest {
             node.dial(Port.GRPC).greet();
         }
 
-        assertClientsAreTold("this node takes 4 connections of one address (limits.max-connections-per-address,");
+        assertClientsAreTold(
+                "this node accepts at most 4 connections per address (limits.max-connections-per-address,");
     }
 
     @ParameterizedTest

@@ -190,7 +190,7 @@ class TlsPortsClusterTest {
             assertThat(n2.statusOf("n1", LONG).join().tls().mode()).isEqualTo(mode);
             assertThatThrownBy(n2.statusOf("n_3", LONG)::join)
                     .hasRootCauseMessage(
-                            "the certificate names \"spiffe://test/node/n1\" (expected: spiffe://test/node/n_3)");
+                            "the certificate is issued for \"spiffe://test/node/n1\" (expected: spiffe://test/node/n_3)");
         }
     }
 
@@ -255,7 +255,7 @@ class TlsPortsClusterTest {
                 assertThatThrownBy(() -> call(n2, method, from.apply("n2")))
                         .hasMessageStartingWith("FAILED_PRECONDITION");
                 assertThatThrownBy(() -> call(n2, method, from.apply("n3")))
-                        .hasMessage("PERMISSION_DENIED: the certificate is of n2, the message of \"n3\"");
+                        .hasMessage("PERMISSION_DENIED: the certificate belongs to n2, but the message is from \"n3\"");
             });
         } finally {
             n2.shutdownNow();

@@ -35,7 +35,7 @@ class BackupStreamTest {
         assertThat(caller.responses).isEmpty();
         assertThat(caller.completed).isFalse();
         assertThat(Status.fromThrowable(caller.error).getDescription())
-                .contains("the backup was given up: nothing of it was taken for 1 s");
+                .contains("the backup was cancelled: the client read nothing for 1 s");
     }
 
     @Test

@@ -146,7 +146,7 @@ class TlsTest {
     void aNodeDoesNotStartWithTheCertificateOfAnother(String uris) throws Exception {
         files.use(authority.issue(Authority.request(uris.split(" ", -1))));
 
-        assertRefused("tls.cert: " + files.cert() + " names ", "the one URI " + N1);
+        assertRefused("tls.cert: " + files.cert() + " is issued for ", "exactly one URI, " + N1);
     }
 
     @Test
@@ -279,9 +279,9 @@ class TlsTest {
         assertThat(tls.forNodes()).isSameAs(former);
         assertThat(lines())
                 .satisfiesExactly(
-                        line -> assertThat(line).contains("is not the key of"),
-                        line -> assertThat(line).contains("is cut off"),
-                        line -> assertThat(line).contains("is not there"));
+                        line -> assertThat(line).contains("does not match the first certificate"),
+                        line -> assertThat(line).contains("is truncated"),
+                        line -> assertThat(line).contains("does not exist"));
         files.use(next);
         tls.reload();
         assertThat(tls.forNodes()).isNotSameAs(former);
