@@ -1,11 +1,11 @@
 package io.serviceregistry.client;
 
-/** Whether callers need rights. */
+/** Whether the registry enforces access control. */
 public enum AccessMode {
-    /** Everybody may do everything but see and change rights. */
+    /** Access control is not enforced: any caller may do anything except read and change permissions. */
     OPEN,
-    /** Callers may do what their grants allow. */
+    /** Access control is enforced: callers may do only what their grants allow. */
     CLOSED,
-    /** A mode that this library is too old to know. */
+    /** An access mode added in a newer registry version than this client library supports. */
     UNRECOGNIZED
 }

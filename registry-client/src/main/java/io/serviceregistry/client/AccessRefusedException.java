@@ -2,7 +2,10 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The registry refuses the caller, until he has another token or a grant. Nothing was applied. */
+/**
+ * Thrown if the registry rejects the caller's credentials or the caller lacks a permission. The request was not applied, and will keep
+ * failing until the caller has another token or a new grant.
+ */
 public abstract class AccessRefusedException extends RegistryException {
     private static final long serialVersionUID = 1L;
 

@@ -5,18 +5,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an answer comes from and which state it reflects.
+ * The header of a response: identifies the responding node and the version of the registry state that the response reflects.
  *
- * @param clusterId the cluster
- * @param nodeId the node that answered
- * @param role its role as it answered
- * @param leaderId the leader it knew of; empty when it knew of none
- * @param leaderAddress the leader's address for clients, "host:port"; empty when unknown
- * @param revision the revision of the state answered from; for a write, the revision right after it
- * @param logIndex the log index of the state answered from; for a write, the index of its entry
- * @param commandIndex for a write: the command's place in its entry, from 0
- * @param registryTimeMillis the registry time of the state answered from
- * @param age with a LOCAL read: how old the answer may be; 100 years if {@link #isAgeUnknown}; null with other reads
+ * @param clusterId the id of the cluster
+ * @param nodeId the id of the responding node
+ * @param role the Raft role of that node when it responded
+ * @param leaderId the id of the leader, or empty if the node knew of none
+ * @param leaderAddress the leader's client address as "host:port", or empty if unknown
+ * @param revision the revision that was read; for a write, the revision immediately after it
+ * @param logIndex the Raft log index of the state that was read; for a write, the index of its log entry
+ * @param commandIndex for a write, the zero-based position of the command in its log entry
+ * @param registryTimeMillis the registry time (the cluster's replicated clock) of the state that was read
+ * @param age the maximum staleness of a {@code LOCAL} read, or 100 years if {@link #isAgeUnknown}; null for other reads
  */
 public record AnswerHeader(
         String clusterId,

@@ -27,11 +27,14 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls of {@link RegistryClient} with futures; what is said of a method there holds here.
+ * The asynchronous variant of {@link RegistryClient}, obtained from {@link RegistryClient#async()}. Each method has the contract of its
+ * blocking counterpart, but reports a {@link RegistryException} through the returned future.
  *
- * <p>No method blocks. Futures fail with a {@link RegistryException}. They complete on threads that are the client's
- * but that renewals do not need: what hangs on them may block without harm to any registration. Cancelling a future
- * ends the waiting, not the call. Thread-safe.
+ * <p>No method blocks. Futures complete on client threads that are not used for lease renewals, so dependent actions may block without
+ * affecting any registration. Cancelling a future does not cancel the request. All methods throw {@link IllegalStateException} if the
+ * client is closed.
+ *
+ * <p>This class is thread-safe.
  */
 public final class AsyncRegistryClient {
 
@@ -41,29 +44,29 @@ public final class AsyncRegistryClient {
         this.runtime = runtime;
     }
 
-    /** Registers an instance once, taking it over from a former holder. */
+    /** Registers an instance, replacing any existing registration with the same key. The caller must renew the lease. */
     public CompletableFuture<GrantedLease> register(InstanceSpec spec) {
         return register(spec, RegisterCondition.none());
     }
 
-    /** Registers an instance once, under a condition. */
+    /** Registers an instance if the condition is met. The caller must renew the lease. */
     public CompletableFuture<GrantedLease> register(InstanceSpec spec, RegisterCondition condition) {
         return calls().register(RequestMapper.register(spec, condition)).thenApply(AnswerMapper::grantedLease);
     }
 
-    /** Renews leases, at most 10,000. */
+    /** Renews up to 10,000 leases, and returns a separate result for each. */
     public CompletableFuture<Renewals> renew(Collection<Long> leaseIds) {
         RenewRequest request =
                 RenewRequest.newBuilder().addAllLeaseIds(leaseIds).build();
         return calls().renew(request).thenApply(AnswerMapper::renewals);
     }
 
-    /** Changes what an instance says of itself. */
+    /** Updates the status, metadata, health checks or weight of a registered instance. */
     public CompletableFuture<UpdateAnswer> update(InstanceUpdate update) {
         return calls().update(RequestMapper.update(update)).thenApply(AnswerMapper::update);
     }
 
-    /** Changes the result of one check; lease id 0 means whoever holds the instance. */
+    /** Reports the result of one health check of an instance. A lease id of 0 matches any lease. */
     public CompletableFuture<UpdateAnswer> reportCheck(
             InstanceKey key, long leaseId, String name, CheckStatus status, String output) {
         return calls().reportCheck(RequestMapper.reportCheck(key, leaseId, name, status, output))
@@ -71,78 +74,78 @@ public final class AsyncRegistryClient {
                         new UpdateAnswer(AnswerMapper.header(answer.getHeader()), answer.getModifiedRevision()));
     }
 
-    /** Removes an instance; lease id 0 means whoever holds it. */
+    /** Deregisters an instance. A lease id of 0 matches any lease. */
     public CompletableFuture<AnswerHeader> deregister(InstanceKey key, long leaseId) {
         return calls().deregister(RequestMapper.deregister(key, leaseId))
                 .thenApply(DeregisterResponse::getHeader)
                 .thenApply(AnswerMapper::header);
     }
 
-    /** The instances of a service. */
+    /** Returns the instances of a service that match the query. */
     public CompletableFuture<ServiceInstances> discover(ServiceQuery query) {
         return calls().discover(RequestMapper.discover(query)).thenApply(AnswerMapper::instances);
     }
 
-    /** One instance, in whatever status. */
+    /** Returns one instance, regardless of its status. */
     public CompletableFuture<InstanceAnswer> getInstance(InstanceKey key, ReadOptions read) {
         return calls().getInstance(RequestMapper.getInstance(key, read)).thenApply(AnswerMapper::instance);
     }
 
-    /** A page of the services of a namespace. */
+    /** Returns one page of the services in a namespace, sorted by name. */
     public CompletableFuture<ServicePage> listServices(ServicesQuery query) {
         return calls().listServices(RequestMapper.listServices(query)).thenApply(AnswerMapper::services);
     }
 
-    /** A page of the namespaces. */
+    /** Returns one page of the namespaces that have at least one instance, sorted by name. */
     public CompletableFuture<NamespacePage> listNamespaces(NamespacesQuery query) {
         return calls().listNamespaces(RequestMapper.listNamespaces(query)).thenApply(AnswerMapper::namespaces);
     }
 
-    /** The state of any one node. */
+    /** Returns the status of any reachable registry node. */
     public CompletableFuture<NodeStatus> status() {
         return calls().status(null).thenApply(AnswerMapper::status);
     }
 
-    /** The state of the node at an address, "host:port". */
+    /** Returns the status of the registry node at the given "host:port" address. */
     public CompletableFuture<NodeStatus> status(String address) {
         return calls().status(address).thenApply(AnswerMapper::status);
     }
 
-    /** The members of the cluster. */
+    /** Returns the members of the registry cluster. */
     public CompletableFuture<Members> listMembers() {
         return calls().listMembers().thenApply(AnswerMapper::members);
     }
 
-    /** Sets or replaces an override. */
+    /** Sets or replaces the status override of an instance, a service or a zone. */
     public CompletableFuture<AnswerHeader> setOverride(OverrideRequest override) {
         return calls().setOverride(RequestMapper.setOverride(override))
                 .thenApply(SetOverrideResponse::getHeader)
                 .thenApply(AnswerMapper::header);
     }
 
-    /** Sets or replaces an override, and says how many instances are registered where it is on. */
+    /** Sets or replaces a status override, and returns the number of registered instances in its scope. */
     public CompletableFuture<OverrideAnswer> overrideStatus(OverrideRequest override) {
         return calls().setOverride(RequestMapper.setOverride(override)).thenApply(AnswerMapper::override);
     }
 
-    /** Lifts the override of an instance. */
+    /** Removes the status override of an instance. */
     public CompletableFuture<AnswerHeader> clearOverride(InstanceKey key) {
         return clearOverride(OverrideScope.instance(key));
     }
 
-    /** Lifts an override. */
+    /** Removes the status override of an instance, a service or a zone. */
     public CompletableFuture<AnswerHeader> clearOverride(OverrideScope scope) {
         return calls().clearOverride(RequestMapper.clearOverride(scope))
                 .thenApply(ClearOverrideResponse::getHeader)
                 .thenApply(AnswerMapper::header);
     }
 
-    /** A page of the overrides that there are. */
+    /** Returns one page of the active status overrides. */
     public CompletableFuture<OverridePage> listOverrides(OverridesQuery query) {
         return calls().listOverrides(RequestMapper.listOverrides(query)).thenApply(AnswerMapper::overrides);
     }
 
-    /** Ends the storm governor's hold of a service. */
+    /** Ends self-preservation for a service, so that its expired instances no longer count as healthy. */
     public CompletableFuture<AnswerHeader> releaseHold(String namespace, String service) {
         return calls().releaseHold(
                         ReleaseHoldRequest.newBuilder().setNamespace(namespace).setService(service))
@@ -151,8 +154,8 @@ public final class AsyncRegistryClient {
     }
 
     /**
-     * Adds a member: answered when it has caught up and votes. When the time is over before, it may still come to that; to ask again does
-     * no harm.
+     * Adds a node to the cluster. The future completes when the node has caught up and is a voter. If the call times out, the node may
+     * still be added, and it is safe to retry.
      */
     public CompletableFuture<AnswerHeader> addMember(NewMember member) {
         return calls().addMember(AddMemberRequest.newBuilder()
@@ -166,7 +169,10 @@ public final class AsyncRegistryClient {
                 .thenApply(AnswerMapper::header);
     }
 
-    /** Removes a member for good. A leader hands over first and answers that it does not lead: ask again. */
+    /**
+     * Permanently removes a member from the cluster. If that member is the leader, it first transfers leadership and rejects the attempt
+     * with {@link ErrorReason#NO_LEADER}, which is safe to retry.
+     */
     public CompletableFuture<AnswerHeader> removeMember(String nodeId) {
         return calls().removeMember(
                         RemoveMemberRequest.newBuilder().setNodeId(nodeId).build())
@@ -182,7 +188,7 @@ public final class AsyncRegistryClient {
                 .thenApply(AnswerMapper::header);
     }
 
-    /** Hands leadership to a node, by its id; to any other node when it is empty. */
+    /** Transfers Raft leadership to the given node, or to any other node if {@code nodeId} is empty. */
     public CompletableFuture<AnswerHeader> transferLeadership(String nodeId) {
         TransferLeadershipRequest request =
                 TransferLeadershipRequest.newBuilder().setNodeId(nodeId).build();
@@ -191,43 +197,46 @@ public final class AsyncRegistryClient {
                 .thenApply(AnswerMapper::header);
     }
 
-    /** Who this client is to the registry, and what it may do. */
+    /** Returns the authenticated identity of this client and its permissions. */
     public CompletableFuture<Identity> whoAmI() {
         return calls().whoAmI().thenApply(AccessMapper::identity);
     }
 
-    /** Sets or replaces a grant. */
+    /** Creates or replaces the grant that defines the permissions of one principal. */
     public CompletableFuture<AnswerHeader> setGrant(GrantRequest grant) {
         return calls().setGrant(AccessMapper.setGrant(grant))
                 .thenApply(SetGrantResponse::getHeader)
                 .thenApply(AnswerMapper::header);
     }
 
-    /** Takes a grant away; a token is void with it. */
+    /** Revokes the grant of a principal. Revoking the grant of a token also invalidates the token. */
     public CompletableFuture<AnswerHeader> revokeGrant(String who) {
         return calls().revokeGrant(RevokeGrantRequest.newBuilder().setWho(who))
                 .thenApply(RevokeGrantResponse::getHeader)
                 .thenApply(AnswerMapper::header);
     }
 
-    /** A page of the grants; the first for an empty page token. */
+    /** Returns one page of the permission grants. An empty page token requests the first page. */
     public CompletableFuture<GrantPage> listGrants(String pageToken, ReadOptions read) {
         return calls().listGrants(AccessMapper.listGrants(pageToken, read)).thenApply(AccessMapper::grants);
     }
 
-    /** Closes the registry, or opens it. */
+    /** Enables or disables the enforcement of access control for the cluster. */
     public CompletableFuture<AnswerHeader> setAccessMode(AccessMode mode) {
         return calls().setAccessMode(AccessMapper.setAccessMode(mode))
                 .thenApply(SetAccessModeResponse::getHeader)
                 .thenApply(AnswerMapper::header);
     }
 
-    /** Who lacks a right at the node of an address, "host:port": each node knows its own callers. */
+    /**
+     * Returns the recent callers that lacked a permission at the node with the given "host:port" address. Each node tracks only its own
+     * callers.
+     */
     public CompletableFuture<MissingRights> listMissingRights(String address) {
         return calls().listMissingRights(address).thenApply(AccessMapper::missingRights);
     }
 
-    /** Who changed the instances of a service, and why. */
+    /** Returns one page of the change history of a service: who changed its instances, and why. */
     public CompletableFuture<HistoryPage> listHistory(HistoryQuery query) {
         return calls().listHistory(AccessMapper.listHistory(query)).thenApply(AccessMapper::history);
     }

@@ -2,11 +2,11 @@ package io.serviceregistry.client;
 
 import java.io.IOException;
 
-/** A file is not a whole backup; the message says why. Nothing in it may be believed. */
+/** Thrown if a file is corrupt, truncated or not a registry backup. None of its content can be trusted. */
 public final class BackupDamagedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** With what is wrong. */
+    /** Creates the exception with a message that describes the damage. */
     public BackupDamagedException(String message) {
         super(message);
     }

@@ -1,15 +1,16 @@
 package io.serviceregistry.client;
 
-/** Hears how far a backup is; on the thread that asked for it. */
+/** A callback that receives the progress of a backup download. Called on the thread that requested the backup. */
 @FunctionalInterface
 public interface BackupProgress {
-    /** Tells nobody. */
+    /** A callback that ignores the progress. */
     BackupProgress NONE = (address, bytes) -> {};
 
     /**
-     * So much is written. Fewer bytes than before: the node was lost, and another gives the backup from its beginning.
+     * Called with the total number of backup bytes written so far. If the total decreases, the node failed and the download has restarted
+     * from another node.
      *
-     * @param address the node, "host:port"
+     * @param address the "host:port" address of the node that is sending the backup
      */
     void written(String address, long bytes);
 }

@@ -3,24 +3,24 @@ package io.serviceregistry.client;
 import java.time.Instant;
 
 /**
- * What a backup says of itself.
+ * The metadata of a backup file.
  *
- * @param clusterId the cluster that it is of; it is restored to one of another id
- * @param nodeId the node that wrote it
- * @param nodeVersion the version of that node
- * @param stateFormat the version of the format of what is in it
- * @param featureLevel the feature level of the cluster, which a node must understand to be restored
- * @param revision the revision
- * @param logIndex the index of the last log entry that is in it
- * @param term the term of that entry
- * @param takenAt when it was taken, by the clock of the node that wrote it
+ * @param clusterId the id of the source cluster; a restored cluster gets a different id
+ * @param nodeId the id of the node that wrote the backup
+ * @param nodeVersion the software version of that node
+ * @param stateFormat the format version of the stored state
+ * @param featureLevel the feature level of the cluster, which a node must support to restore the backup
+ * @param revision the revision of the stored state
+ * @param logIndex the index of the last Raft log entry that the backup includes
+ * @param term the Raft term of that entry
+ * @param takenAt when the backup was taken, by the clock of the node that wrote it
  * @param services the number of services
  * @param instances the number of instances
- * @param leases the number of leases, lapsed ones included
- * @param overrides the number of overrides
- * @param stateDigest the digest that every node of the cluster had at the log index, 16 hexadecimal digits
- * @param bytes the length of the file
- * @param sha256 the SHA-256 of all that it is over, 64 hexadecimal digits
+ * @param leases the number of leases, including expired ones
+ * @param overrides the number of status overrides
+ * @param stateDigest the state digest of every node at {@code logIndex}, as 16 hexadecimal digits
+ * @param bytes the size of the file
+ * @param sha256 the SHA-256 checksum that the file stores for its content, as 64 hexadecimal digits
  */
 public record BackupSummary(
         String clusterId,

@@ -2,7 +2,7 @@ package io.serviceregistry.client;
 
 import java.util.Map;
 
-/** What a caller is told who was interrupted while waiting: of a write, nobody knows what became. */
+/** Creates the exception for a thread that is interrupted while it waits for a response. An interrupted write is indeterminate. */
 final class CallInterruption {
 
     private CallInterruption() {}

@@ -4,21 +4,21 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears how the calls of a client to the registry ended, for latencies and traces. {@link RegistryClient#stats()} counts them
- * anyway.
+ * An observer of the completed calls from a client to the registry, for latency metrics and tracing. {@link RegistryClient#stats()} counts
+ * calls without an observer.
  *
- * <p>Called once for each call, whatever number of attempts it took, on the thread on which it ended and before its caller hears
- * of it; several calls may end at once. Must not block: every caller waits for it. What it throws is logged.
+ * <p>The observer is invoked once per call, regardless of retries, on the thread that completes the call and before the caller receives the
+ * result. Implementations must be thread-safe and must not block. Exceptions that they throw are logged.
  */
 @FunctionalInterface
 public interface CallObserver {
 
     /**
-     * A call has ended.
+     * Called when a call to the registry has completed, successfully or not.
      *
-     * @param method the method of the registry's API, such as {@code Register}
-     * @param failure what its caller is told; null when it was answered
-     * @param took how long it took, all its attempts and the pauses between them included
+     * @param method the name of the API method, such as {@code Register}
+     * @param failure the exception that the caller receives, or null if the call succeeded
+     * @param took the total duration of the call, including all attempts and the backoff between them
      */
     void ended(String method, @Nullable RegistryException failure, Duration took);
 }

@@ -1,27 +1,27 @@
 package io.serviceregistry.client;
 
-/** Why an instance last changed. */
+/** The cause of the most recent change to an instance. */
 public enum ChangeReason {
-    /** A new instance. */
+    /** The instance was newly registered. */
     REGISTERED,
-    /** Registered again: the former holder is fenced. */
+    /** A new registration replaced the existing one, and the previous lease holder is fenced. */
     REPLACED,
-    /** Its owner changed status, metadata, checks or weight. */
+    /** The registrant updated the status, metadata, health checks or weight. */
     UPDATED,
-    /** Its lease ran out. */
+    /** The lease expired. The instance stays registered with status {@code LAPSED} until its removal delay ends. */
     LAPSED,
-    /** Renewed while lapsed: the same lease goes on. */
+    /** An expired lease was renewed before the instance was removed, and is valid again. */
     RECOVERED,
-    /** Removed on request. */
+    /** The instance was deregistered on request. */
     DEREGISTERED,
-    /** Removed because its lease stayed lapsed. */
+    /** The instance was removed because its lease stayed expired for the whole removal delay. */
     EXPIRED,
-    /** An operator set, changed or lifted an override, or it ran out. */
+    /** An operator set, changed or removed a status override, or the override expired. */
     OVERRIDDEN,
-    /** The storm governor began or ceased to hold the service. */
+    /** Self-preservation started or ended for the service of the instance. */
     HELD,
-    /** Never sent: it happened while this client could not hear of it, and only the result was told. */
+    /** The cause is unknown, because the client missed the change and received only the resulting state. Never sent by the registry. */
     UNTOLD,
-    /** A reason that this library is too old to know. */
+    /** A change reason added in a newer registry version than this client library supports. */
     UNRECOGNIZED
 }

@@ -5,16 +5,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One named check of an instance and what it last said.
+ * A named health check of an instance, with its latest result.
  *
  * @param name the name, unique within the instance
- * @param status the result
- * @param output what the check printed, for people; at most 1,024 bytes
- * @param probe how the cluster runs it; null when the owner reports it. While probe and address stay the same, updates and new
- *     registrations keep the status and output that the cluster found
- * @param removeAfter the instance is removed once the check has been critical so long; null means never
- * @param sinceMillis the registry time of the last change of status; 0 when it is not known. The registry sets it, so it does not count
- *     for equality: a check that is read equals the one that was reported
+ * @param status the latest result
+ * @param output the human-readable output of the check, at most 1,024 bytes
+ * @param probe the probe that the cluster runs, or null if the registrant reports the result. While the probe and its address are
+ *     unchanged, updates and re-registrations keep the status and output that the cluster observed
+ * @param removeAfter how long the check may stay critical before the instance is removed, or null to never remove it
+ * @param sinceMillis the registry time of the last status change, or 0 if unknown. Set by the registry and ignored by {@code equals}, so
+ *     that a check that is read back equals the one that was reported
  */
 public record Check(
         String name,
@@ -33,22 +33,26 @@ public record Check(
         }
     }
 
-    /** A check that its owner reports. */
+    /** Creates a health check whose result the registrant reports. */
     public Check(String name, CheckStatus status, String output) {
         this(name, status, output, null, null, 0);
     }
 
-    /** A check that printed nothing. */
+    /** Creates a health check without output, whose result the registrant reports. */
     public Check(String name, CheckStatus status) {
         this(name, status, "");
     }
 
-    /** A check that the cluster runs; it is critical until the probe passes. */
+    /** Returns a health check that the cluster runs with the given probe. The check is critical until the probe passes. */
     public static Check probed(String name, Probe probe) {
         return new Check(name, CheckStatus.CRITICAL, "", Objects.requireNonNull(probe, "probe"), null, 0);
     }
 
-    /** The same check, which removes its instance once it has been critical so long. */
+    /**
+     * Returns a copy of this check that removes its instance after being critical for the given time.
+     *
+     * @throws IllegalArgumentException if {@code removeAfter} is less than 1 ms
+     */
     public Check withRemoveAfter(Duration removeAfter) {
         return new Check(name, status, output, probe, removeAfter, sinceMillis);
     }

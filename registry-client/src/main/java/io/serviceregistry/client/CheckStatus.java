@@ -1,13 +1,13 @@
 package io.serviceregistry.client;
 
-/** The result of a named check. */
+/** The result of a health check. */
 public enum CheckStatus {
-    /** All is well. */
+    /** The health check passes. */
     PASSING,
-    /** Serves, but something needs attention. */
+    /** The instance can serve requests, but needs attention. */
     WARNING,
-    /** Cannot serve. */
+    /** The instance cannot serve requests. */
     CRITICAL,
-    /** A result that this library is too old to know; never sent. */
+    /** A check result added in a newer registry version than this client library supports. Never sent to the registry. */
     UNRECOGNIZED
 }

@@ -8,15 +8,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client behaves. Made by {@link RegistryClient.Builder}.
+ * The settings of a registry client, as created by {@link RegistryClient.Builder}.
  *
- * @param name names the client in logs and thread names
- * @param addresses the nodes, "host:port", an IPv6 address in brackets; any of them will do, more of them outlive more failures
- * @param callDeadline the longest a call takes, all its attempts included
- * @param attemptTimeout the longest one attempt takes before another node is tried
- * @param closeTimeout the longest that closing waits for deregistrations
- * @param learnMembers whether the members that the cluster names are asked too, besides the addresses
- * @param tls whom it trusts; null for plaintext
+ * @param name the name of the client in logs and thread names
+ * @param addresses the seed nodes as "host:port", with IPv6 addresses in brackets. One is enough; more tolerate more node failures
+ * @param callDeadline the maximum duration of a call, including all retries
+ * @param attemptTimeout the maximum duration of one attempt, after which another node is tried
+ * @param closeTimeout the maximum time that closing waits for deregistrations
+ * @param learnMembers whether the client also uses the cluster members that it discovers
+ * @param tls the TLS settings, or null for plaintext
  */
 public record ClientConfig(
         String name,
@@ -27,7 +27,7 @@ public record ClientConfig(
         boolean learnMembers,
         @Nullable ClientTls tls) {
 
-    private static final int MAX_ADDRESSES = 64; // a cluster has five nodes; this is a typing error
+    private static final int MAX_ADDRESSES = 64; // far above any cluster size; more must be a mistake
 
     public ClientConfig {
         Objects.requireNonNull(name, "name");
@@ -48,7 +48,7 @@ public record ClientConfig(
         }
     }
 
-    /** Of a client that speaks plaintext. */
+    /** Creates the settings of a client that connects without TLS. */
     public ClientConfig(
             String name,
             List<String> addresses,

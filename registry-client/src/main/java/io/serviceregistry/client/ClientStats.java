@@ -7,18 +7,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client has done since it was made, and what it holds now; see {@link RegistryClient#stats()}. Immutable.
+ * An immutable snapshot of the counters and gauges of a client, returned by {@link RegistryClient#stats()}.
  *
- * <p>Numbers that are called counts only ever grow. Each is exact, but all of them are not of the same instant: a call that ends
- * while they are read may be in one and not yet in another.
+ * <p>Totals are cumulative since the client was built and never decrease. Each value is exact, but the snapshot is not atomic: a call that
+ * completes concurrently may be included in one value and not yet in another.
  *
- * @param calls by method of the registry's API, such as {@code Register}, in the order of their names; methods that were never
- *     called are there too, with zeros. Calls that the library makes by itself count like the application's
- * @param leases of registrations that are kept
- * @param registrations that are kept
- * @param watches the watches, those of views left out
- * @param views the views
- * @param streams of watches and views
+ * @param calls the call totals by API method, such as {@code Register}, sorted by name. Includes methods that were never called, and calls
+ *     that the library makes internally
+ * @param leases the statistics of automatically renewed leases
+ * @param registrations the statistics of automatically renewed registrations
+ * @param watches the statistics of watches, excluding those that back views
+ * @param views the statistics of service views
+ * @param streams the statistics of the streams behind watches and views
  */
 public record ClientStats(
         SortedMap<String, Calls> calls,
@@ -33,29 +33,29 @@ public record ClientStats(
     }
 
     /**
-     * Counts of the calls of one method.
+     * The call totals of one API method.
      *
-     * @param ok answered
-     * @param notApplied failed without an effect; every failed read is one of these
-     * @param indeterminate failed, and may have taken effect
-     * @param attempts requests sent or tried to be sent, the first of each call included
-     * @param retries attempts after the first one of a call
+     * @param ok calls that succeeded
+     * @param notApplied calls that failed without effect, including all failed reads
+     * @param indeterminate calls that failed but may have taken effect
+     * @param attempts requests that the client sent or tried to send, including first attempts
+     * @param retries attempts after the first attempt of a call
      */
     public record Calls(long ok, long notApplied, long indeterminate, long attempts, long retries) {}
 
     /**
-     * Leases that are kept alive. Renewals count by lease and attempt: a message that renews ten leases is ten of them, a lease
-     * that two nodes are asked to renew is two.
+     * The statistics of automatically renewed leases. Renewals are counted per lease and attempt: a message with ten leases counts as ten,
+     * and a renewal sent to two nodes counts as two.
      *
-     * @param kept leases kept alive now
-     * @param sent count of renewals sent
-     * @param renewed count of those answered, and the lease had not lapsed
-     * @param recovered count of those answered that revived a lapsed lease: others saw the instance as LAPSED for a while
-     * @param replaced count of those answered that a newer registration holds the instance
-     * @param unknown count of those answered that the lease is not known
-     * @param refused count of those that a node could not serve, for a reason of its own
-     * @param unanswered count of those not answered within TTL/9, 5 s at most, or whose stream broke; one that is answered late
-     *     counts under its answer too
+     * @param kept the current number of leases being renewed
+     * @param sent total renewals sent
+     * @param renewed total renewals that extended a valid lease
+     * @param recovered total renewals that revived an expired lease, whose instance was {@code LAPSED} in the meantime
+     * @param replaced total renewals rejected because a newer registration replaced the lease
+     * @param unknown total renewals rejected because the lease is unknown
+     * @param refused total renewals that a node could not process because of its own state
+     * @param unanswered total renewals that timed out (after TTL/9, at most 5 s) or whose stream broke. A late response is also counted
+     *     under its result
      */
     public record Leases(
             long kept,
@@ -68,16 +68,16 @@ public record ClientStats(
             long unanswered) {}
 
     /**
-     * Registrations that are kept, by {@link RegistrationState}.
+     * The statistics of automatically renewed registrations, by {@link RegistrationState}.
      *
-     * @param registering not registered yet, or not any more, now
-     * @param registered registered, and renewals are answered, now
-     * @param unreachable registered, but no node answers renewals, now
-     * @param fenced count of those that ended because a newer registration holds the instance
-     * @param rejected count of those that ended because the registry refused them for good
-     * @param closed count of those that the application closed
-     * @param lost count of leases that the registry no longer knew, so that their instances had to register again
-     * @param reRegistered count of registrations granted after the first one of an instance
+     * @param registering the current number that are not registered and are trying to register
+     * @param registered the current number that are registered and whose renewals succeed
+     * @param unreachable the current number that are registered but get no response to renewals
+     * @param fenced the total that stopped because a newer registration replaced them
+     * @param rejected the total that the registry rejected permanently
+     * @param closed the total that the application closed
+     * @param lost the total number of leases that became unknown to the registry, which forces a re-registration
+     * @param reRegistered the total number of successful re-registrations
      */
     public record Registrations(
             long registering,
@@ -90,26 +90,26 @@ public record ClientStats(
             long reRegistered) {}
 
     /**
-     * Watches that are open, by {@link WatchState}.
+     * The current number of open watches, by {@link WatchState}.
      *
-     * @param connecting no node tells them anything, or not enough yet
-     * @param following they have a state, and hear of every change
+     * @param connecting watches that are disconnected or not yet in sync
+     * @param following watches that are in sync and receive every change
      */
     public record Watches(long connecting, long following) {}
 
     /**
-     * Views that are open: by {@link WatchState}, and by {@link ServiceSnapshot.Source}. Either way they add up to all of them.
+     * The current number of open views, by {@link WatchState} and by {@link ServiceSnapshot.Source}. Each of the two groups adds up to the
+     * number of open views.
      *
-     * @param connecting no node tells them anything, or not enough yet
-     * @param following they hear of every change
-     * @param rejected the registry refused their query for good
-     * @param none nothing is known
-     * @param registry what is known is what the registry says
-     * @param kept what is known is what the registry said earlier
-     * @param cache what is known is what an earlier process saved
-     * @param fallback what is known are fixed addresses
-     * @param oldestAge the greatest {@link ServiceView#age() age} of any view that has one, whether it follows or not; null when
-     *     none has
+     * @param connecting views that are disconnected or not yet in sync
+     * @param following views that are in sync and receive every change
+     * @param rejected views whose query the registry rejected permanently
+     * @param none views without any data
+     * @param registry views whose data comes from the registry
+     * @param kept views that retain instances which the registry no longer lists
+     * @param cache views whose data comes from the cache file of an earlier process
+     * @param fallback views that serve their fallback addresses
+     * @param oldestAge the greatest {@link ServiceView#age() age} of any view, connected or not, or null if no view has an age
      */
     public record Views(
             long connecting,
@@ -123,12 +123,11 @@ public record ClientStats(
             @Nullable Duration oldestAge) {}
 
     /**
-     * Counts of the streams of watches and views.
+     * The totals of the streams behind watches and views.
      *
      * @param opened streams opened
-     * @param reconnects those of them that were to go on from what a watch knew, after its stream before was lost
-     * @param resyncs watches that knew something and were told all of it anew, because the registry could not say what had
-     *     changed
+     * @param reconnects streams opened to resume a watch whose previous stream was lost
+     * @param resyncs times that a watch received the full state again, because the registry could not supply the missed changes
      */
     public record Streams(long opened, long reconnects, long resyncs) {}
 }

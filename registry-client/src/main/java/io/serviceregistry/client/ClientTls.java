@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a client believes to be a node, for {@link RegistryClient.Builder#tls}. A node's certificate must lead to one of the roots, and
- * name the host or IP address by which the client knows the node.
+ * The TLS settings of a client, for {@link RegistryClient.Builder#tls}. A node's certificate must chain to a trusted root and match the
+ * host name or IP address that the client connects to.
  *
- * <p>Immutable.
+ * <p>This class is immutable.
  */
 public final class ClientTls {
     private final @Nullable Path roots;
@@ -23,38 +23,41 @@ public final class ClientTls {
     }
 
     /**
-     * Trusts the certificates of a PEM file, and no others. The client reads the file when it is built, and then every two seconds: a
-     * change counts for new connections. While the file is missing or broken, the former roots stay.
+     * Returns settings that trust only the root certificates in the given PEM file. The client reads the file when it is built and then
+     * every two seconds; changes apply to new connections. While the file is missing or invalid, the previous roots stay in use.
      */
     public static ClientTls trusting(Path roots) {
         return new ClientTls(Objects.requireNonNull(roots, "roots"), null, null);
     }
 
-    /** Trusts what the JVM trusts when the client is built: its {@code cacerts}, or {@code javax.net.ssl.trustStore}. */
+    /**
+     * Returns settings that use the JVM's trust store ({@code cacerts} or {@code javax.net.ssl.trustStore}), which is read when the client
+     * is built.
+     */
     public static ClientTls trustingJvmRoots() {
         return new ClientTls(null, null, null);
     }
 
     /**
-     * Also shows a certificate, whose URI {@code spiffe://...} names the caller. Both files are PEM, may be one, and are read again as
-     * the roots are. The key is RSA, EC or Ed25519, without a password.
+     * Returns a copy of these settings that presents a client certificate (mTLS), whose {@code spiffe://...} URI identifies the caller.
+     * Both files are PEM, may be the same file, and are reloaded every two seconds. The key must be an unencrypted RSA, EC or Ed25519 key.
      */
     public ClientTls withCertificate(Path certificate, Path key) {
         return new ClientTls(
                 roots, Objects.requireNonNull(certificate, "certificate"), Objects.requireNonNull(key, "key"));
     }
 
-    /** The file of the client's certificate; empty when it shows none. */
+    /** Returns the file of the client certificate, or empty if the client presents none. */
     public Optional<Path> certificate() {
         return Optional.ofNullable(certificate);
     }
 
-    /** The file of that certificate's key. */
+    /** Returns the private key file of the client certificate, or empty if the client presents none. */
     public Optional<Path> key() {
         return Optional.ofNullable(key);
     }
 
-    /** The file of the roots; empty for those of the JVM. */
+    /** Returns the file of the trusted root certificates, or empty if the JVM's trust store is used. */
     public Optional<Path> roots() {
         return Optional.ofNullable(roots);
     }

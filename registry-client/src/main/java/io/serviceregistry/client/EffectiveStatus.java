@@ -1,25 +1,25 @@
 package io.serviceregistry.client;
 
-/** What callers should take an instance for: derived from its lease, the override, the checks and what it reports. */
+/** The status of an instance as callers see it, derived from its lease, its status override, its health checks and its reported status. */
 public enum EffectiveStatus {
-    /** Ready for calls. */
+    /** The instance is ready for requests. */
     UP,
-    /** Ready for calls, while a check warns. */
+    /** The instance is ready for requests, but a health check reports a warning. */
     WARN,
-    /** Not ready for calls yet. */
+    /** The instance is not ready for requests yet. */
     STARTING,
-    /** Takes no new calls. */
+    /** The instance accepts no new requests. */
     DRAINING,
-    /** Taken out by its owner or an operator. */
+    /** The registrant or an operator has taken the instance out of service. */
     OUT_OF_SERVICE,
-    /** Unable to serve: reported, overridden, or a check is critical. */
+    /** The instance cannot serve requests: it reported DOWN, an operator overrode its status, or a health check is critical. */
     DOWN,
-    /** Its lease ran out: the holder was silent for longer than the TTL. */
+    /** The lease has expired, because it was not renewed within its TTL. */
     LAPSED,
-    /** A status that this library is too old to know. */
+    /** An instance status added in a newer registry version than this client library supports. */
     UNRECOGNIZED;
 
-    /** Whether an instance with this status should be called. */
+    /** Returns true if an instance with this status should receive requests, which is the case for {@link #UP} and {@link #WARN}. */
     public boolean isHealthy() {
         return this == UP || this == WARN;
     }

@@ -1,15 +1,15 @@
 package io.serviceregistry.client;
 
-/** Why a list of instances is empty. */
+/** The reason why a lookup returned no instances. */
 public enum EmptyReason {
-    /** No instance is registered under that name: there never was one, or the last one is gone. */
+    /** The service has no instances: none was ever registered, or the last one was removed. */
     NO_SUCH_SERVICE,
-    /** Every instance's lease has lapsed. */
+    /** The leases of all instances of the service have expired. */
     ALL_LAPSED,
-    /** Every instance that is not lapsed is draining or out of service. */
+    /** Every instance with a valid lease is draining or out of service. */
     ALL_DRAINING,
-    /** There are instances, but the filter leaves none. */
+    /** The service has instances, but none matches the query. */
     FILTERED_OUT,
-    /** A reason that this library is too old to know. */
+    /** A reason for an empty result, added in a newer registry version than this client library supports. */
     UNRECOGNIZED
 }

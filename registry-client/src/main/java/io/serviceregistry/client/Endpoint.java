@@ -3,11 +3,10 @@ package io.serviceregistry.client;
 import java.util.Objects;
 
 /**
- * An address at which an instance takes calls.
+ * An address at which an instance accepts requests.
  *
- * @param name what it is for, such as "http" or "admin"; unique within the instance unless empty
- * @param uri the address with scheme, host, and a port where the scheme has no default, such as
- *     {@code http://10.0.0.7:8080}
+ * @param name the purpose of the endpoint, such as "http" or "admin"; unique within the instance unless empty
+ * @param uri the scheme, host and port, such as {@code http://10.0.0.7:8080}. The port is optional if the scheme has a default
  */
 public record Endpoint(String name, String uri) {
 
@@ -16,7 +15,7 @@ public record Endpoint(String name, String uri) {
         Objects.requireNonNull(uri, "uri");
     }
 
-    /** An endpoint without a name. */
+    /** Returns an unnamed endpoint with the given URI. */
     public static Endpoint of(String uri) {
         return new Endpoint("", uri);
     }

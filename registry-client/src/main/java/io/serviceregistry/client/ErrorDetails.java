@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What is known of an error besides its text.
+ * The machine-readable details of a failed call.
  *
- * @param reason the stable reason
+ * @param reason the stable error code
  * @param outcome whether the call may have taken effect
- * @param retrySafe whether making the call again cannot take effect twice and may work out
- * @param metadata the particulars the registry gave, such as {@code field}, {@code value}, {@code rule}, {@code limit}
+ * @param retrySafe whether a retry may succeed and cannot apply the request twice
+ * @param metadata additional values from the registry, such as {@code field}, {@code value}, {@code rule} and {@code limit}
  */
 public record ErrorDetails(ErrorReason reason, Outcome outcome, boolean retrySafe, Map<String, String> metadata)
         implements Serializable {
@@ -23,7 +23,7 @@ public record ErrorDetails(ErrorReason reason, Outcome outcome, boolean retrySaf
         metadata = Map.copyOf(metadata);
     }
 
-    /** The particular of that name; empty when the registry gave none. */
+    /** Returns the error metadata with the given key, or an empty string if the registry sent none. */
     String particular(String name) {
         return metadata.getOrDefault(name, "");
     }

@@ -1,89 +1,89 @@
 package io.serviceregistry.client;
 
-/** The stable reasons of errors, as the registry names them, and those of this library. */
+/** The stable error codes of the registry and of this client library. */
 public enum ErrorReason {
-    /** A field breaks its rule. */
+    /** A field of the request is invalid. */
     INVALID_FIELD,
-    /** No such instance. */
+    /** The instance is not registered. */
     INSTANCE_NOT_FOUND,
-    /** Only if absent, but the instance is there. */
+    /** The registration required the instance to be absent, but it is already registered. */
     INSTANCE_EXISTS,
-    /** A newer registration holds the instance: the caller is fenced for good. */
+    /** A newer registration has replaced the caller's lease. The caller is permanently fenced. */
     LEASE_REPLACED,
-    /** The lease is not known: removed, or never granted. */
+    /** The lease is unknown: it was removed or never granted. */
     LEASE_UNKNOWN,
-    /** The expected revision is not the instance's revision. */
+    /** The expected revision differs from the current revision of the instance. */
     REVISION_MISMATCH,
-    /** The service holds as many instances as it may. */
+    /** The service has reached its maximum number of instances. */
     TOO_MANY_INSTANCES,
-    /** The table of remembered requests is full. */
+    /** The table of request ids that deduplicates retries is full. */
     TOO_MANY_REQUESTS_REMEMBERED,
-    /** Older than the outcomes kept: whether it was applied is not known any more. */
+    /** The request is older than the deduplication window, so it is unknown whether it was applied. */
     REQUEST_TOO_OLD,
-    /** The deadline passed before the request was logged. */
+    /** The deadline passed before the request was written to the log. The request was not applied. */
     DEADLINE_PASSED,
-    /** The deadline passed after the request may have been logged. */
+    /** The deadline passed after the request may have been written to the log. The request may still be applied. */
     INDETERMINATE,
-    /** No leader could be reached in time. */
+    /** No leader could be reached before the deadline. */
     NO_LEADER,
-    /** A queue of the node is full. */
+    /** The node is overloaded, for example because a request queue is full. */
     OVERLOADED,
-    /** The node has not caught up since it started. */
+    /** The node has not caught up with the cluster since it started. */
     NOT_READY,
-    /** No majority confirmed the read in time. */
+    /** No quorum confirmed the read before the deadline. */
     NO_QUORUM,
-    /** The node is behind the revision asked for, or its answer is older than allowed. */
+    /** The node has not reached the requested revision, or its state is staler than the read allows. */
     NOT_FRESH_ENOUGH,
-    /** The node's state differs from that of the majority, so that its answers could be wrong. */
+    /** The node's state has diverged from that of the majority, so its responses could be wrong. */
     STATE_DIVERGED,
-    /** The node is stopping. */
+    /** The node is shutting down. */
     STOPPING,
-    /** The same request id came with a different request. */
+    /** The request id was already used for a different request. */
     REQUEST_ID_REUSED,
-    /** A page token that the registry did not make, or not for these filters. */
+    /** The page token was not issued by the registry, or belongs to a query with other filters. */
     INVALID_PAGE_TOKEN,
-    /** The cluster holds as many instances as it may. */
+    /** The cluster has reached its maximum number of instances. */
     REGISTRY_FULL,
-    /** The override is not there. */
+    /** The status override does not exist. */
     OVERRIDE_NOT_FOUND,
-    /** The service is not held. */
+    /** The service is not in self-preservation. */
     SERVICE_NOT_HELD,
-    /** The cluster has no such member. */
+    /** The node is not a member of the cluster. */
     MEMBER_NOT_FOUND,
-    /** The members stay as they are; the message says why. */
+    /** The membership change was rejected. The error message gives the reason. */
     MEMBERSHIP_REFUSED,
-    /** There are as many overrides of services and zones as there may be. */
+    /** The maximum number of status overrides for services and zones has been reached. */
     TOO_MANY_OVERRIDES,
-    /** The cluster has not come to the feature level that the request needs: a member runs an older version. */
+    /** The request needs a higher feature level than the cluster has, because a member runs an older version. */
     FEATURE_LEVEL_TOO_LOW,
-    /** A watch is to be resumed from a revision that the cluster has not reached. */
+    /** A watch tried to resume from a revision that the cluster has not reached. */
     REVISION_IN_FUTURE,
-    /** The node has as many watches open as it may. */
+    /** The node has reached its maximum number of open watches. */
     TOO_MANY_WATCHES,
-    /** The reader of a watch is behind by more changes than the node keeps. */
+    /** The watcher has fallen behind by more changes than the node retains. */
     WATCH_TOO_SLOW,
-    /** The node failed in a way it did not expect; its log says how. */
+    /** The node experienced an unexpected error. Its log has the details. */
     INTERNAL,
-    /** No node answered: refused connections, broken ones, or silence. */
+    /** No node responded: connections were refused, broke or timed out. */
     UNREACHABLE,
-    /** The client was closed, or the caller stopped waiting. */
+    /** The client was closed, or the caller stopped waiting for the response. */
     CANCELLED,
-    /** An answer that names no reason this library knows; the cause tells more. */
+    /** The response has no error code that this client library recognizes. The cause of the exception has the details. */
     UNRECOGNIZED,
-    /** The token is wrong, revoked or expired; or the call has none and needs one. */
+    /** The token is invalid, revoked or expired, or a required token is missing. */
     UNAUTHENTICATED,
-    /** The caller lacks a right. */
+    /** The caller lacks a required permission. */
     PERMISSION_DENIED,
-    /** The stream of a watch has ended because its caller's rights have changed; the watch resumes. */
+    /** A watch stream was closed because the caller's permissions changed. The watch resumes automatically. */
     PERMISSION_CHANGED,
-    /** There is no such grant. */
+    /** The permission grant does not exist. */
     GRANT_NOT_FOUND,
-    /** Another token has this name. */
+    /** A different token with the same name already exists. */
     TOKEN_EXISTS,
-    /** There are as many grants as there may be. */
+    /** The maximum number of permission grants has been reached. */
     TOO_MANY_GRANTS,
-    /** The instance has no such check. */
+    /** The instance has no health check with the given name. */
     CHECK_NOT_FOUND,
-    /** A probe names an endpoint that the instance lacks, or a new or changed one has a hidden header. */
+    /** A probe refers to an endpoint that the instance lacks, or a new or changed probe has a redacted header value. */
     PROBE_REFUSED
 }

@@ -3,12 +3,13 @@ package io.serviceregistry.client;
 import java.util.List;
 
 /**
- * What one caller may do.
+ * The permissions of one principal (an authenticated caller).
  *
- * @param who {@code token:NAME}, {@code spiffe://DOMAIN/PATH}, {@code jwt:NAME}, or {@code anonymous}, whose rules hold for everybody
- * @param rules what he may do
- * @param note for people
- * @param expiresAtMillis the registry time at which it ends; 0 means never
+ * @param who the principal: {@code token:NAME}, {@code spiffe://DOMAIN/PATH}, {@code jwt:NAME}, or {@code anonymous}, whose rules apply to
+ *     all callers
+ * @param rules the operations that the principal may perform
+ * @param note a human-readable note
+ * @param expiresAtMillis the registry time at which the grant expires, or 0 if it never does
  */
 public record Grant(String who, List<Rule> rules, String note, long expiresAtMillis) {
     public Grant {

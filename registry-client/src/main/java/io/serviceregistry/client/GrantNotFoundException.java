@@ -2,11 +2,11 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** There is no such grant. Nothing was applied. */
+/** Thrown if the permission grant does not exist. The request was not applied. */
 public final class GrantNotFoundException extends RegistryException {
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public GrantNotFoundException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }

@@ -3,18 +3,18 @@ package io.serviceregistry.client;
 import java.util.List;
 
 /**
- * A page of grants. Each page is of its own revision.
+ * One page of permission grants. Different pages may reflect different revisions.
  *
- * @param header where and when
- * @param grants in the order of their names
- * @param nextPageToken asks for the next page; empty when this is the last
+ * @param header the responding node and the revision of the response
+ * @param grants the grants, sorted by principal
+ * @param nextPageToken the token that requests the next page, or empty on the last page
  */
 public record GrantPage(AnswerHeader header, List<Grant> grants, String nextPageToken) {
     public GrantPage {
         grants = List.copyOf(grants);
     }
 
-    /** Whether there is a next page. */
+    /** Returns true if another page follows this one. */
     public boolean hasNext() {
         return !nextPageToken.isEmpty();
     }

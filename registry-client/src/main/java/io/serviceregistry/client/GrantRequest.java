@@ -6,13 +6,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets or replaces a grant.
+ * A request to create or replace the permission grant of a principal.
  *
- * @param who as in {@link Grant}
- * @param rules all that he may do from now on
- * @param note for people; null leaves it as it was
- * @param expiresAfter the registry time until it ends, zero for never; null leaves it as it was
- * @param tokenHash of a new token; else empty
+ * @param who the principal, in the format of {@link Grant#who}
+ * @param rules the complete new set of rules
+ * @param note a human-readable note, or null to keep the current one
+ * @param expiresAfter the registry time until the grant expires, zero for no expiry, or null to keep the current expiry
+ * @param tokenHash the hash of a new token, or empty in all other cases
  */
 public record GrantRequest(
         String who,
@@ -29,22 +29,26 @@ public record GrantRequest(
         rules = List.copyOf(rules);
     }
 
-    /** For a certificate, a JWT, everybody, or a token that is there. */
+    /** Returns a request that grants the rules to a certificate identity, a JWT subject, {@code anonymous} or an existing token. */
     public static GrantRequest of(String who, List<Rule> rules) {
         return new GrantRequest(who, rules, null, null, "");
     }
 
-    /** Makes a new token valid. Only its hash is sent. */
+    /** Returns a request that activates a new token with the given rules. Only the hash of the token is sent to the registry. */
     public static GrantRequest of(Token token, List<Rule> rules) {
         return new GrantRequest(token.who(), rules, null, null, token.hash());
     }
 
-    /** With this note. */
+    /** Returns a copy of this request with the given human-readable note. */
     public GrantRequest withNote(String note) {
         return new GrantRequest(who, rules, note, expiresAfter, tokenHash);
     }
 
-    /** Ending after so long; zero for never. */
+    /**
+     * Returns a copy of this request whose grant expires after the given time, or never if the time is zero.
+     *
+     * @throws IllegalArgumentException if {@code expiresAfter} is neither zero nor at least 1 ms
+     */
     public GrantRequest withExpiresAfter(Duration expiresAfter) {
         return new GrantRequest(who, rules, note, expiresAfter, tokenHash);
     }

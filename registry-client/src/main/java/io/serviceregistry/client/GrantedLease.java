@@ -3,15 +3,15 @@ package io.serviceregistry.client;
 import java.time.Duration;
 
 /**
- * The answer to a registration.
+ * The response to a successful registration.
  *
- * @param header where and when; its revision is the one at which the instance was registered
- * @param leaseId the lease to renew
- * @param ttl the TTL granted; zero means that no renewals are expected
+ * @param header the responding node, and the revision at which the instance was registered
+ * @param leaseId the id of the lease to renew
+ * @param ttl the granted TTL, or zero if the lease needs no renewals
  */
 public record GrantedLease(AnswerHeader header, long leaseId, Duration ttl) {
 
-    /** The revision at which the instance was registered. */
+    /** Returns the revision at which the instance was registered. */
     public long revision() {
         return header.revision();
     }

@@ -4,15 +4,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of an instance, and who made it.
+ * One change to an instance in the history of its service.
  *
  * @param revision the revision of the change
- * @param at when, by the leader's clock; null when that is not known
- * @param instanceId the instance
- * @param reason why it changed
- * @param caller his names, or {@code anonymous}; empty when the registry did it
- * @param address where he called from
- * @param detail what changed, for people
+ * @param at the time of the change by the leader's clock, or null if unknown
+ * @param instanceId the id of the changed instance
+ * @param reason the cause of the change
+ * @param caller the principal names of the caller, {@code anonymous}, or empty if the registry itself made the change
+ * @param address the network address of the caller
+ * @param detail a human-readable description of the change
  */
 public record HistoryEntry(
         long revision,

@@ -3,18 +3,18 @@ package io.serviceregistry.client;
 import java.util.List;
 
 /**
- * A page of the history of a service.
+ * One page of the change history of a service.
  *
- * @param header where and when
- * @param entries the newest first
- * @param nextPageToken asks for the next page; empty when this is the last
+ * @param header the responding node and the revision of the response
+ * @param entries the changes, newest first
+ * @param nextPageToken the token that requests the next page, or empty on the last page
  */
 public record HistoryPage(AnswerHeader header, List<HistoryEntry> entries, String nextPageToken) {
     public HistoryPage {
         entries = List.copyOf(entries);
     }
 
-    /** Whether there is a next page. */
+    /** Returns true if another page follows this one. */
     public boolean hasNext() {
         return !nextPageToken.isEmpty();
     }

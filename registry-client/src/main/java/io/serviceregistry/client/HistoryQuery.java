@@ -1,14 +1,14 @@
 package io.serviceregistry.client;
 
 /**
- * Asks for a page of the history of a service.
+ * A query for one page of the change history of a service.
  *
- * @param namespace the namespace
- * @param service the service
- * @param instanceId only of this instance; empty for all
- * @param pageSize the most changes to answer with, 1 to 1,000
- * @param pageToken from the page before; empty for the first page
- * @param read how fresh the answer must be
+ * @param namespace the namespace of the service
+ * @param service the name of the service
+ * @param instanceId the instance to restrict the history to, or empty for all instances
+ * @param pageSize the maximum number of changes to return, 1 to 1,000
+ * @param pageToken the token from the previous page, or empty for the first page
+ * @param read the consistency of the read
  */
 public record HistoryQuery(
         String namespace, String service, String instanceId, int pageSize, String pageToken, ReadOptions read) {
@@ -18,32 +18,32 @@ public record HistoryQuery(
         }
     }
 
-    /** The last hundred changes of a service of the default namespace, linearizably. */
+    /** Returns a linearizable query for the last 100 changes of a service in the default namespace. */
     public static HistoryQuery of(String service) {
         return new HistoryQuery(InstanceKey.DEFAULT_NAMESPACE, service, "", 100, "", ReadOptions.linearizable());
     }
 
-    /** In this namespace instead. */
+    /** Returns a copy of this query for the given namespace. */
     public HistoryQuery withNamespace(String namespace) {
         return new HistoryQuery(namespace, service, instanceId, pageSize, pageToken, read);
     }
 
-    /** Of this instance only. */
+    /** Returns a copy of this query that is restricted to one instance. */
     public HistoryQuery withInstanceId(String instanceId) {
         return new HistoryQuery(namespace, service, instanceId, pageSize, pageToken, read);
     }
 
-    /** With this page size instead. */
+    /** Returns a copy of this query with the given page size, 1 to 1,000. */
     public HistoryQuery withPageSize(int pageSize) {
         return new HistoryQuery(namespace, service, instanceId, pageSize, pageToken, read);
     }
 
-    /** The page that this token asks for. */
+    /** Returns a copy of this query that requests the page with the given token. */
     public HistoryQuery withPageToken(String pageToken) {
         return new HistoryQuery(namespace, service, instanceId, pageSize, pageToken, read);
     }
 
-    /** As fresh as this instead. */
+    /** Returns a copy of this query with the given read consistency. */
     public HistoryQuery withRead(ReadOptions read) {
         return new HistoryQuery(namespace, service, instanceId, pageSize, pageToken, read);
     }

@@ -3,12 +3,12 @@ package io.serviceregistry.client;
 import java.util.List;
 
 /**
- * Who the caller is.
+ * The authenticated identity of a caller, and its permissions.
  *
- * @param header where and when
- * @param names as grants have them, or {@code operator:NAME}; none when he is anonymous
- * @param rules of all his grants; while the registry is open he may do more
- * @param mode whether the node that answers asks for rights
+ * @param header the responding node and the revision of the response
+ * @param names the caller's principal names as used in grants, or {@code operator:NAME}; empty for an anonymous caller
+ * @param rules the rules of all the caller's grants. The caller may do more while access control is not enforced
+ * @param mode whether the responding node enforces access control
  */
 public record Identity(AnswerHeader header, List<String> names, List<Rule> rules, AccessMode mode) {
     public Identity {

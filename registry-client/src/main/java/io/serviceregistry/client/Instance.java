@@ -6,22 +6,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One registered instance, as every node knows it.
+ * A registered service instance, as stored in the replicated state.
  *
- * @param spec what the owner registered, with the defaults filled in and later updates applied
- * @param leaseId the lease of this registration, never reused
- * @param status what callers should take it for
- * @param held true while the storm governor keeps the lapsed instances of the service in healthy answers
- * @param healthy whether callers should call it: status UP or WARN, or, while held, UP or WARN but for the lapse
- * @param override the operator's override; null when there is none
- * @param registeredRevision the revision at which this lease was granted
- * @param modifiedRevision the revision at which the instance last changed; renewals do not count
- * @param registeredAtMillis the registry time at which this lease was granted
- * @param modifiedAtMillis the registry time at which the instance last changed
- * @param reason why it last changed
- * @param lapses how many times this lease has lapsed so far
- * @param renewals how many renewals this lease has had
- * @param leaseRemaining the registry time left until the lease may lapse; null without a TTL and once lapsed
+ * @param spec the registered values, with defaults filled in and later updates applied
+ * @param leaseId the id of this registration's lease; lease ids are never reused
+ * @param status the effective status, as callers see it
+ * @param held true if the lease has expired but self-preservation retains the instance after a mass expiry
+ * @param healthy whether the instance should receive requests: its status is UP or WARN, or it is {@code held} and would be UP or WARN with
+ *     a valid lease
+ * @param override the operator's status override, or null if there is none
+ * @param registeredRevision the revision at which the lease was granted
+ * @param modifiedRevision the revision of the last change; renewals are not changes
+ * @param registeredAtMillis the registry time at which the lease was granted
+ * @param modifiedAtMillis the registry time of the last change
+ * @param reason the cause of the last change
+ * @param lapses the number of times that the lease has expired
+ * @param renewals the number of times that the lease has been renewed
+ * @param leaseRemaining the registry time until the lease may expire, or null if it has no TTL or has expired
  */
 public record Instance(
         InstanceSpec spec,
@@ -45,12 +46,12 @@ public record Instance(
         Objects.requireNonNull(reason, "reason");
     }
 
-    /** Which instance this is. */
+    /** Returns the key that identifies this instance. */
     public InstanceKey key() {
         return spec.key();
     }
 
-    /** The address to call: the first endpoint, if it has any. */
+    /** Returns the primary (first) endpoint of this instance, or empty if it has no endpoints. */
     public Optional<Endpoint> primaryEndpoint() {
         return spec.endpoints().stream().findFirst();
     }

@@ -1,9 +1,9 @@
 package io.serviceregistry.client;
 
 /**
- * One instance at one revision.
+ * The response to a lookup of a single instance.
  *
- * @param header where and when
- * @param instance the instance
+ * @param header the responding node and the revision of the response
+ * @param instance the instance at that revision
  */
 public record InstanceAnswer(AnswerHeader header, Instance instance) {}

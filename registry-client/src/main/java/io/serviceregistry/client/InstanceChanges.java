@@ -3,13 +3,13 @@ package io.serviceregistry.client;
 import java.util.List;
 
 /**
- * All that changed from one state to a later one; it counts as one step.
+ * The changes that a watch receives between two revisions, to be applied as one atomic step.
  *
- * @param fromRevision the revision before
- * @param toRevision the revision after
- * @param coalesced false: every change, in order. True: what they come to, one event an instance at most; it happens to a
- *     reader that is far behind
- * @param events what happened
+ * @param fromRevision the revision before the changes
+ * @param toRevision the revision after the changes
+ * @param coalesced false if {@code events} lists every change in order; true if it has only the net result, with at most one event per
+ *     instance, which happens if the watcher has fallen far behind
+ * @param events the changes to individual instances
  */
 public record InstanceChanges(long fromRevision, long toRevision, boolean coalesced, List<InstanceEvent> events) {
 

@@ -5,15 +5,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance and what a change made of it, as a watch with its filter sees it.
+ * A change to one instance, as seen through the filter of a watch.
  *
- * @param kind what it means for who keeps a list of what matches
- * @param revision the revision of the change; of the last one, when several are told as one
- * @param key the instance
- * @param instance as it is after the change, without what changes with each renewal; null when it left
- * @param previousStatus its status before; of several changes told as one, before the first of them in which it matched; null
- *     when it was not there
- * @param reason why it changed
+ * @param kind the effect on the set of matching instances
+ * @param revision the revision of the change, or of the last change if several were coalesced
+ * @param key the key of the instance
+ * @param instance the instance after the change, without the fields that each renewal changes; null if it no longer matches
+ * @param previousStatus the status before the change, or null if the instance did not exist. For coalesced changes, the status before the
+ *     first one in which the instance matched
+ * @param reason the cause of the change
  */
 public record InstanceEvent(
         Kind kind,
@@ -23,15 +23,18 @@ public record InstanceEvent(
         @Nullable EffectiveStatus previousStatus,
         ChangeReason reason) {
 
-    /** What an event means. */
+    /** The effect of an event on the set of instances that match a watch. */
     public enum Kind {
-        /** It matches, and did not before. */
+        /** The instance now matches the watch, and did not before. */
         JOINED,
-        /** It matched before, and does. */
+        /** The instance changed and still matches the watch. */
         CHANGED,
-        /** It does not match any more: it is gone, or it changed. */
+        /** The instance no longer matches the watch, because it was removed or changed. */
         LEFT,
-        /** A kind this library does not know; the list of what matches is right nonetheless. */
+        /**
+         * An event kind added in a newer registry version than this client library supports. The set of matching instances is still
+         * correct.
+         */
         UNRECOGNIZED
     }
 
@@ -41,7 +44,7 @@ public record InstanceEvent(
         Objects.requireNonNull(reason, "reason");
     }
 
-    /** The instance after the change, unless it left. */
+    /** Returns the instance after the change, or empty if it no longer matches the watch. */
     public Optional<Instance> after() {
         return Optional.ofNullable(instance);
     }

@@ -1,11 +1,11 @@
 package io.serviceregistry.client;
 
-/** Which instances of a service to answer with. */
+/** Selects the instances of a service by their status. */
 public enum InstanceFilter {
-    /** Status UP or WARN; of a held service, the lapsed ones too. */
+    /** Instances with status UP or WARN, and expired instances that self-preservation keeps healthy. */
     HEALTHY,
-    /** All but the lapsed; of a held service, the lapsed ones too. */
+    /** Instances with a valid lease, and expired instances that self-preservation retains. */
     ALIVE,
-    /** Every instance, the lapsed included. */
+    /** All instances, including those whose lease has expired. */
     ALL
 }

@@ -4,14 +4,14 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * Names one instance for ever: two registrations with equal keys are two registrations of the same instance.
+ * The permanent identity of an instance. Two registrations with equal keys register the same instance.
  *
- * <p>The registry checks the spelling: 1 to 255 bytes each, of {@code [A-Za-z0-9._-]} for namespace and service, of
- * visible ASCII for the instance id.
+ * <p>The registry validates the components. Each has 1 to 255 bytes: {@code [A-Za-z0-9._-]} for the namespace and the service, and visible
+ * ASCII for the instance id.
  *
- * @param namespace the namespace
- * @param service the service
- * @param instanceId the instance within its service
+ * @param namespace the namespace; an empty string is replaced by {@link #DEFAULT_NAMESPACE}
+ * @param service the name of the service
+ * @param instanceId the id of the instance, unique within the service
  */
 public record InstanceKey(String namespace, String service, String instanceId) implements Comparable<InstanceKey> {
 
@@ -19,7 +19,7 @@ public record InstanceKey(String namespace, String service, String instanceId) i
             .thenComparing(InstanceKey::service)
             .thenComparing(InstanceKey::instanceId);
 
-    /** The namespace of everything that names none. */
+    /** The namespace that is used if none is specified. */
     public static final String DEFAULT_NAMESPACE = "default";
 
     public InstanceKey {
@@ -31,18 +31,18 @@ public record InstanceKey(String namespace, String service, String instanceId) i
         }
     }
 
-    /** An instance in the default namespace. */
+    /** Returns the key of an instance in the default namespace. */
     public static InstanceKey of(String service, String instanceId) {
         return new InstanceKey(DEFAULT_NAMESPACE, service, instanceId);
     }
 
-    /** By namespace, service and id. */
+    /** Compares by namespace, then by service, then by instance id. */
     @Override
     public int compareTo(InstanceKey other) {
         return ORDER.compare(this, other);
     }
 
-    /** As logs show it: {@code namespace/service/instance}. */
+    /** Returns the key as {@code namespace/service/instance}. */
     @Override
     public String toString() {
         return namespace + '/' + service + '/' + instanceId;

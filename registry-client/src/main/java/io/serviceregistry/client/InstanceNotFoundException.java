@@ -2,12 +2,12 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** No such instance. Nothing was applied. */
+/** Thrown if the instance is not registered. The request was not applied. */
 public final class InstanceNotFoundException extends RegistryException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public InstanceNotFoundException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }

@@ -3,10 +3,10 @@ package io.serviceregistry.client;
 import java.util.List;
 import java.util.function.Function;
 
-/** The instances of a service on all pages. */
+/** Iterates over the instances of a service across all result pages. */
 final class InstancePages extends Pages<ServiceInstances, Instance> {
 
-    /** So many on a page when the query has no limit: some hundred kilobytes. */
+    /** The page size if the query has no limit. Such a page has a few hundred kilobytes. */
     static final int DEFAULT_LIMIT = 1_000;
 
     InstancePages(ServiceQuery query, Function<ServiceQuery, ServiceInstances> fetch) {

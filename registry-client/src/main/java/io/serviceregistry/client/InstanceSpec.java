@@ -10,21 +10,20 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Everything an owner says of an instance when it registers it. Start with {@link #of} and add what differs from the
- * defaults; every {@code with} method returns a new spec.
+ * The immutable description of an instance to register. Start with {@link #of} and change the defaults with the {@code with} methods.
  *
- * <p>Lengths and counts are checked by the registry, which answers {@link InvalidFieldException} naming the field, the
- * value and the rule.
+ * <p>The registry validates lengths and counts. A violation fails the registration with an {@link InvalidFieldException} that names the
+ * field, the value and the rule.
  *
- * @param key which instance
- * @param endpoints where it takes calls, at most 16; the first is the primary one
- * @param metadata free pairs, at most 64 and 8 KiB in all
- * @param tags free labels, at most 64
- * @param zone the failure domain; empty means none
- * @param weight the share of calls relative to its peers, 1 to 1,000,000
- * @param status the status it reports
- * @param checks named checks, at most 16
- * @param lease lease and removal
+ * @param key the identity of the instance
+ * @param endpoints the addresses at which the instance accepts requests, at most 16; the first is the primary endpoint
+ * @param metadata arbitrary key-value pairs, at most 64 and 8 KiB in total
+ * @param tags arbitrary labels, at most 64
+ * @param zone the failure domain, or empty for none
+ * @param weight the load balancing weight relative to other instances of the service, 1 to 1,000,000
+ * @param status the status that the instance reports
+ * @param checks the health checks, at most 16
+ * @param lease the TTL of the lease and the removal delay
  */
 public record InstanceSpec(
         InstanceKey key,
@@ -37,7 +36,7 @@ public record InstanceSpec(
         List<Check> checks,
         LeasePolicy lease) {
 
-    /** The weight of an instance that names none. */
+    /** The load balancing weight of an instance that specifies none. */
     public static final int DEFAULT_WEIGHT = 100;
 
     public InstanceSpec {
@@ -54,7 +53,7 @@ public record InstanceSpec(
         Objects.requireNonNull(lease, "lease");
     }
 
-    /** An instance that is UP, with the default lease and nothing else. */
+    /** Returns a spec with status UP, the default weight and lease policy, and no endpoints. */
     public static InstanceSpec of(InstanceKey key) {
         return new InstanceSpec(
                 key,
@@ -68,56 +67,60 @@ public record InstanceSpec(
                 LeasePolicy.DEFAULT);
     }
 
-    /** An instance of the default namespace that is UP and takes calls at {@code uri}. */
+    /** Returns a spec in the default namespace with status UP and one unnamed endpoint at {@code uri}. */
     public static InstanceSpec of(String service, String instanceId, String uri) {
         return of(InstanceKey.of(service, instanceId)).withEndpoint("", uri);
     }
 
-    /** With one more endpoint. */
+    /** Returns a copy of this spec with an additional endpoint. */
     public InstanceSpec withEndpoint(String name, String uri) {
         List<Endpoint> more = new ArrayList<>(endpoints);
         more.add(new Endpoint(name, uri));
         return new InstanceSpec(key, more, metadata, tags, zone, weight, status, checks, lease);
     }
 
-    /** With one more pair of metadata. */
+    /** Returns a copy of this spec with one metadata entry added or replaced. */
     public InstanceSpec withMetadata(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(metadata);
         more.put(name, value);
         return withMetadata(more);
     }
 
-    /** With this metadata instead. */
+    /** Returns a copy of this spec with all metadata replaced. */
     public InstanceSpec withMetadata(Map<String, String> metadata) {
         return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
     }
 
-    /** With these tags instead. */
+    /** Returns a copy of this spec with all tags replaced. */
     public InstanceSpec withTags(Set<String> tags) {
         return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
     }
 
-    /** With this zone instead. */
+    /** Returns a copy of this spec with the given zone (failure domain). */
     public InstanceSpec withZone(String zone) {
         return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
     }
 
-    /** With this weight instead. */
+    /**
+     * Returns a copy of this spec with the given load balancing weight.
+     *
+     * @throws IllegalArgumentException if {@code weight} is not positive
+     */
     public InstanceSpec withWeight(int weight) {
         return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
     }
 
-    /** With this status instead. */
+    /** Returns a copy of this spec with the given reported status. */
     public InstanceSpec withStatus(ReportedStatus status) {
         return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
     }
 
-    /** With these checks instead. */
+    /** Returns a copy of this spec with all health checks replaced. */
     public InstanceSpec withChecks(List<Check> checks) {
         return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
     }
 
-    /** With this lease policy instead. */
+    /** Returns a copy of this spec with the given lease policy. */
     public InstanceSpec withLease(LeasePolicy lease) {
         return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
     }

@@ -8,16 +8,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of what an instance says of itself. What is null stays as it is; at least one part must be given.
+ * A partial update of a registered instance. Null components are left unchanged, and at least one must be non-null.
  *
- * @param key the instance
- * @param leaseId the lease of the caller; a lease that is not the current one is refused. 0: whoever holds it
- * @param expectedRevision the modified revision the caller saw, refused with {@link RevisionMismatchException} when it
- *     has moved. 0: no check
- * @param status the new status
- * @param metadata the new metadata, replacing the former
- * @param checks the new checks, replacing the former
- * @param weight the new weight, 1 to 1,000,000
+ * @param key the instance to update
+ * @param leaseId the caller's lease, which must be the current lease of the instance; 0 matches any lease
+ * @param expectedRevision the modified revision that the instance must still have, or 0 to skip the check. A mismatch fails with
+ *     {@link RevisionMismatchException}
+ * @param status the new reported status
+ * @param metadata the new metadata, which replaces all existing entries
+ * @param checks the new health checks, which replace all existing ones
+ * @param weight the new load balancing weight, 1 to 1,000,000
  */
 public record InstanceUpdate(
         InstanceKey key,
@@ -38,37 +38,37 @@ public record InstanceUpdate(
         }
     }
 
-    /** A change by the holder of a lease, so far of nothing. */
+    /** Returns an empty update that is applied only if {@code leaseId} is the current lease of the instance. */
     public static InstanceUpdate of(InstanceKey key, long leaseId) {
         return new InstanceUpdate(key, leaseId, 0, null, null, null, null);
     }
 
-    /** A change whoever holds the instance, so far of nothing. */
+    /** Returns an empty update that is applied regardless of which client holds the lease. */
     public static InstanceUpdate of(InstanceKey key) {
         return of(key, 0);
     }
 
-    /** Only if the instance last changed at this revision. */
+    /** Returns a copy of this update that is applied only if the instance was last modified at the given revision (compare-and-set). */
     public InstanceUpdate ifRevision(long expectedRevision) {
         return new InstanceUpdate(key, leaseId, expectedRevision, status, metadata, checks, weight);
     }
 
-    /** To this status. */
+    /** Returns a copy of this update that sets the reported status. */
     public InstanceUpdate withStatus(ReportedStatus status) {
         return new InstanceUpdate(key, leaseId, expectedRevision, status, metadata, checks, weight);
     }
 
-    /** To this metadata. */
+    /** Returns a copy of this update that replaces all metadata. */
     public InstanceUpdate withMetadata(Map<String, String> metadata) {
         return new InstanceUpdate(key, leaseId, expectedRevision, status, metadata, checks, weight);
     }
 
-    /** To these checks. */
+    /** Returns a copy of this update that replaces all health checks. */
     public InstanceUpdate withChecks(List<Check> checks) {
         return new InstanceUpdate(key, leaseId, expectedRevision, status, metadata, checks, weight);
     }
 
-    /** To this weight. */
+    /** Returns a copy of this update that sets the load balancing weight. */
     public InstanceUpdate withWeight(int weight) {
         return new InstanceUpdate(key, leaseId, expectedRevision, status, metadata, checks, weight);
     }

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * A watch that goes on: on another node when its node is lost, from where it was, until it is closed. Through outages of any
- * length it serves what it knows.
+ * A watch of the instances that match a query. If its node fails, the watch resumes on another node from its last revision, until it is
+ * closed. During an outage of any length it keeps serving the last known instances.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class InstanceWatch implements AutoCloseable {
 
@@ -22,36 +22,36 @@ public final class InstanceWatch implements AutoCloseable {
         this.completions = completions;
     }
 
-    /** What it asks for. */
+    /** Returns the query of this watch. */
     public WatchQuery query() {
         return kept.query();
     }
 
-    /** What matches, as far as it knows; {@link WatchedInstances#NONE} before it has heard anything. Never blocks. */
+    /** Returns the last known matching instances, or {@link WatchedInstances#NONE} before the first sync. Never blocks. */
     public WatchedInstances current() {
         return kept.current();
     }
 
-    /** Where it stands. */
+    /** Returns the current connection state of this watch. */
     public WatchState state() {
         return kept.state();
     }
 
     /**
-     * How old what it knows may be: whatever was acknowledged earlier than so long ago, it reflects. Empty before a node
-     * has said how old it may be.
+     * Returns the maximum staleness of {@link #current()}, which reflects every write acknowledged longer ago than this. Empty until a node
+     * has reported the staleness.
      */
     public Optional<Duration> age() {
         return kept.age();
     }
 
     /**
-     * Waits until it follows. It goes on trying when the wait is over.
+     * Blocks until this watch is in sync with the registry. The watch keeps reconnecting after a timeout.
      *
-     * @return what matches then
-     * @throws UnavailableException if the timeout passed first
-     * @throws RegistryException if the registry refused the query or the caller: as the registry said
-     * @throws IllegalStateException if it is closed
+     * @return the matching instances
+     * @throws UnavailableException if the timeout elapses or the thread is interrupted
+     * @throws RegistryException if the registry rejects the query or denies access
+     * @throws IllegalStateException if this watch is closed
      */
     public WatchedInstances awaitSynced(Duration timeout) {
         WatchWaiting.awaitFollowing(kept, timeout);
@@ -59,15 +59,15 @@ public final class InstanceWatch implements AutoCloseable {
     }
 
     /**
-     * Completes with what matches once it follows for the first time, on a thread of the client's that may block; fails with a
-     * {@link RegistryException} when the registry refuses the query or the caller, and with {@link IllegalStateException} when it is closed
-     * before. Cancelling it ends nothing.
+     * Returns a future that completes with the matching instances after the first sync, on a client thread that may block. It fails with a
+     * {@link RegistryException} if the registry rejects the query or denies access, and with {@link IllegalStateException} if the watch is
+     * closed first. Cancelling the future does not close the watch.
      */
     public CompletableFuture<WatchedInstances> synced() {
         return kept.synced().thenApplyAsync(unused -> current(), completions);
     }
 
-    /** Ends it. Any number of times. */
+    /** Stops this watch. Has no effect if it is already closed. */
     @Override
     public void close() {
         var unused = kept.close();

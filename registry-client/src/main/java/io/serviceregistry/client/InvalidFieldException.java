@@ -2,27 +2,27 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** A field of the request breaks its rule. Nothing was applied; the same request is refused again. */
+/** Thrown if a field of the request is invalid. The request was not applied, and retrying it unchanged will fail again. */
 public final class InvalidFieldException extends RegistryException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public InvalidFieldException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }
 
-    /** The field, such as "instance.endpoints[0].uri"; empty when the registry named none. */
+    /** Returns the path of the invalid field, such as "instance.endpoints[0].uri", or an empty string if the registry reported none. */
     public String field() {
         return details().particular("field");
     }
 
-    /** The value that was refused; empty when the registry named none. */
+    /** Returns the rejected value, or an empty string if the registry reported none. */
     public String value() {
         return details().particular("value");
     }
 
-    /** The rule it breaks; empty when the registry named none. */
+    /** Returns the validation rule that the value violates, or an empty string if the registry reported none. */
     public String rule() {
         return details().particular("rule");
     }

@@ -4,16 +4,16 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long an instance stays when nobody renews its lease. Durations count whole milliseconds of registry time, which
- * stands still while the cluster cannot hear anybody.
+ * Defines when the lease of an instance expires and when the expired instance is removed. Durations are whole milliseconds of registry
+ * time, the cluster's replicated clock, which pauses while the cluster cannot process renewals.
  *
- * @param ttl the time without a renewal after which the lease lapses, 1 s to 24 h; null: no renewals are expected and
- *     the instance stays until it is deregistered
- * @param removeAfter the time from the lapse to the removal, 0 to 7 days; null: a lapsed instance is never removed
+ * @param ttl the time without a renewal after which the lease expires, 1 s to 24 h. If null, the lease needs no renewals and the instance
+ *     stays until it is deregistered
+ * @param removeAfter the delay between expiry and removal, 0 to 7 days, or null to never remove an expired instance
  */
 public record LeasePolicy(@Nullable Duration ttl, @Nullable Duration removeAfter) {
 
-    /** What an instance gets that asks for nothing: lapses after 15 s, is removed 60 s later. */
+    /** The default policy: the lease expires after 15 s without a renewal, and the instance is removed 60 s later. */
     public static final LeasePolicy DEFAULT = new LeasePolicy(Duration.ofSeconds(15), Duration.ofSeconds(60));
 
     public LeasePolicy {
@@ -25,22 +25,30 @@ public record LeasePolicy(@Nullable Duration ttl, @Nullable Duration removeAfter
         }
     }
 
-    /** A lease of the given TTL, with the default time to its removal. */
+    /**
+     * Returns a policy with the given TTL and the default removal delay of 60 s.
+     *
+     * @throws IllegalArgumentException if {@code ttl} is less than 1 ms
+     */
     public static LeasePolicy ofTtl(Duration ttl) {
         return new LeasePolicy(ttl, DEFAULT.removeAfter);
     }
 
-    /** A registration without renewals: it stays until it is deregistered. */
+    /** Returns a policy for an instance that needs no renewals and stays registered until it is deregistered. */
     public static LeasePolicy withoutTtl() {
         return new LeasePolicy(null, DEFAULT.removeAfter);
     }
 
-    /** The same, removed so long after the lapse; {@code Duration.ZERO} removes at the lapse. */
+    /**
+     * Returns a copy of this policy with the given delay between lease expiry and removal. Zero removes the instance on expiry.
+     *
+     * @throws IllegalArgumentException if {@code removeAfter} is negative
+     */
     public LeasePolicy withRemoveAfter(Duration removeAfter) {
         return new LeasePolicy(ttl, removeAfter);
     }
 
-    /** The same, never removed by itself. */
+    /** Returns a copy of this policy that never removes an instance whose lease has expired. */
     public LeasePolicy withoutRemoval() {
         return new LeasePolicy(ttl, null);
     }

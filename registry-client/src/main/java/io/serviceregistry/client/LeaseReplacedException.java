@@ -2,12 +2,15 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** A newer registration holds the instance: the caller is fenced for good and must not register again by itself. */
+/**
+ * Thrown if a newer registration of the instance has replaced the caller's lease. The caller is permanently fenced and must not re-register
+ * automatically.
+ */
 public final class LeaseReplacedException extends RegistryException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public LeaseReplacedException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }

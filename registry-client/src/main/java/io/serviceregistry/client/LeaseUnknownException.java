@@ -2,12 +2,12 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The lease is not known: its instance was removed, or it was never granted. Nothing was applied. */
+/** Thrown if the lease is unknown, because its instance was removed or it was never granted. The request was not applied. */
 public final class LeaseUnknownException extends RegistryException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public LeaseUnknownException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }

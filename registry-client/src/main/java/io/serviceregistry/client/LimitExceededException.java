@@ -2,22 +2,22 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The registry, or the service, holds as many instances, overrides or grants as it may. Nothing was applied. */
+/** Thrown if the registry or the service has reached its limit of instances, status overrides or grants. The request was not applied. */
 public final class LimitExceededException extends RegistryException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public LimitExceededException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }
 
-    /** The limit, as a number; empty when the registry named none. */
+    /** Returns the limit as a decimal string, or an empty string if the registry reported none. */
     public String limit() {
         return details().particular("limit");
     }
 
-    /** The value that would pass the limit; empty when the registry named none. */
+    /** Returns the value that would exceed the limit, or an empty string if the registry reported none. */
     public String value() {
         return details().particular("value");
     }

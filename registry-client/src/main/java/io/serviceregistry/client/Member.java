@@ -3,15 +3,15 @@ package io.serviceregistry.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of the cluster.
+ * A member node of the registry cluster. All addresses are "host:port".
  *
- * @param nodeId the node
- * @param grpcAddress its address for clients, "host:port"
- * @param peerAddress its address for other nodes, "host:port"
- * @param raftAddress its address for Raft, "host:port"
- * @param httpAddress its address for clients by HTTP, "host:port"; empty when it takes none
- * @param voter true when it votes
- * @param status what it says of itself; null when it did not answer within a second
+ * @param nodeId the id of the node
+ * @param grpcAddress the address for gRPC clients
+ * @param peerAddress the address for requests from other nodes
+ * @param raftAddress the address for Raft traffic
+ * @param httpAddress the address for HTTP clients, or empty if the node serves no HTTP
+ * @param voter true if the node is a voting member
+ * @param status the status that the node reported, or null if it did not respond within a second
  */
 public record Member(
         String nodeId,

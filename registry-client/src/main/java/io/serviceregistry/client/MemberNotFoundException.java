@@ -2,12 +2,12 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The cluster has no such member. */
+/** Thrown if the given node is not a member of the cluster. */
 public final class MemberNotFoundException extends RegistryException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public MemberNotFoundException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }

@@ -3,10 +3,10 @@ package io.serviceregistry.client;
 import java.util.List;
 
 /**
- * The members of the cluster, as the node that answered knows them.
+ * The cluster membership, as seen by the responding node.
  *
- * @param header where and when
- * @param members the members, in the order of their ids
+ * @param header the responding node and the revision of the response
+ * @param members the members, sorted by node id
  */
 public record Members(AnswerHeader header, List<Member> members) {
 

@@ -3,15 +3,15 @@ package io.serviceregistry.client;
 import java.time.Duration;
 
 /**
- * Calls of one kind for which their caller has no right of his own.
+ * A summary of the calls of one kind that a caller made without having the required permission in its own grants.
  *
- * @param caller his names, or {@code anonymous}
- * @param address where he called from
- * @param call what he wanted, for people
- * @param missing what he lacks, for people
- * @param allowedAsAnonymous true when the grant of {@code anonymous} allows it; else a closed registry refuses it
- * @param calls how often he called
- * @param age how long ago he called last
+ * @param caller the principal names of the caller, or {@code anonymous}
+ * @param address the network address of the caller
+ * @param call a human-readable description of the operation
+ * @param missing a human-readable description of the missing permission
+ * @param allowedAsAnonymous true if the {@code anonymous} grant allows the call; otherwise it is denied while access control is enforced
+ * @param calls the number of such calls
+ * @param age the time since the most recent call
  */
 public record MissingRight(
         String caller,

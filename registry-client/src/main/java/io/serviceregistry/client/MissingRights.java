@@ -3,11 +3,11 @@ package io.serviceregistry.client;
 import java.util.List;
 
 /**
- * Who lacks a right, among one node's callers of the last day.
+ * The callers of one node that lacked a permission during the last day.
  *
- * @param header where and when
- * @param missing the latest first
- * @param incomplete true when there were more than the node keeps
+ * @param header the responding node and the revision of the response
+ * @param missing the missing permissions, most recent first
+ * @param incomplete true if there were more entries than the node retains
  */
 public record MissingRights(AnswerHeader header, List<MissingRight> missing, boolean incomplete) {
     public MissingRights {

@@ -3,15 +3,15 @@ package io.serviceregistry.client;
 import java.util.Objects;
 
 /**
- * Asks for a page of the namespaces.
+ * A query for one page of namespaces.
  *
- * @param pageSize the most namespaces to answer with, 1 to 1,000
- * @param pageToken from the page before; empty for the first page
- * @param read how fresh the answer must be
+ * @param pageSize the maximum number of namespaces to return, 1 to 1,000
+ * @param pageToken the token from the previous page, or empty for the first page
+ * @param read the consistency of the read
  */
 public record NamespacesQuery(int pageSize, String pageToken, ReadOptions read) {
 
-    /** The page size when none is chosen. */
+    /** The default number of namespaces per page. */
     public static final int DEFAULT_PAGE_SIZE = 100;
 
     public NamespacesQuery {
@@ -22,22 +22,22 @@ public record NamespacesQuery(int pageSize, String pageToken, ReadOptions read) 
         Objects.requireNonNull(read, "read");
     }
 
-    /** The first page, linearizably. */
+    /** Returns a linearizable query for the first page of namespaces. */
     public static NamespacesQuery all() {
         return new NamespacesQuery(DEFAULT_PAGE_SIZE, "", ReadOptions.linearizable());
     }
 
-    /** With this page size instead. */
+    /** Returns a copy of this query with the given page size, 1 to 1,000. */
     public NamespacesQuery withPageSize(int pageSize) {
         return new NamespacesQuery(pageSize, pageToken, read);
     }
 
-    /** The page that this token asks for. */
+    /** Returns a copy of this query that requests the page with the given token. */
     public NamespacesQuery withPageToken(String pageToken) {
         return new NamespacesQuery(pageSize, pageToken, read);
     }
 
-    /** As fresh as this instead. */
+    /** Returns a copy of this query with the given read consistency. */
     public NamespacesQuery withRead(ReadOptions read) {
         return new NamespacesQuery(pageSize, pageToken, read);
     }

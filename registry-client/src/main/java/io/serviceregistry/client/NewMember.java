@@ -1,13 +1,13 @@
 package io.serviceregistry.client;
 
 /**
- * A node to be added to the cluster. It runs already, with an empty data directory.
+ * A node to add to the cluster. It must already be running, with an empty data directory. All addresses are "host:port".
  *
- * @param nodeId the node
- * @param grpcAddress its address for clients, "host:port"
- * @param peerAddress its address for other nodes, "host:port"
- * @param raftAddress its address for Raft, "host:port"
- * @param httpAddress its address for clients by HTTP, "host:port"; empty when it takes none
+ * @param nodeId the id of the node
+ * @param grpcAddress the address for gRPC clients
+ * @param peerAddress the address for requests from other nodes
+ * @param raftAddress the address for Raft traffic
+ * @param httpAddress the address for HTTP clients, or empty if the node serves no HTTP
  */
 public record NewMember(
         String nodeId, String grpcAddress, String peerAddress, String raftAddress, String httpAddress) {}

@@ -1,15 +1,15 @@
 package io.serviceregistry.client;
 
-/** What a node plays in the cluster. */
+/** The Raft role of a registry node. */
 public enum NodeRole {
-    /** Leads the current term. */
+    /** The node is the leader of the current term. */
     LEADER,
-    /** Follows a leader, or waits for one. */
+    /** The node follows a leader, or is waiting for one to be elected. */
     FOLLOWER,
-    /** Stands for election. */
+    /** The node is a candidate in a leader election. */
     CANDIDATE,
-    /** Not serving yet, or not any more. */
+    /** The node has not started serving yet, or has stopped. */
     NOT_SERVING,
-    /** A role that this library is too old to know. */
+    /** A node role added in a newer registry version than this client library supports. */
     UNRECOGNIZED
 }

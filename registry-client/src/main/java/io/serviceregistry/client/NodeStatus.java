@@ -4,28 +4,29 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a node knows of itself. The header's log index and revision and the state digest belong to one state.
+ * The status that a registry node reports about itself. The state digest, and the log index and revision in the header, all describe the
+ * same state.
  *
- * @param header where and when
- * @param version the node's version
- * @param ready true when the node has caught up and knows a leader: it can serve
- * @param notReadyReason why it is not ready, for people; empty when it is
- * @param term the Raft term
- * @param commitIndex the highest log index known committed
- * @param stateDigest the digest of every replicated field, 16 hexadecimal digits; equal on nodes at the same log index
+ * @param header the responding node and the revision of the response
+ * @param version the software version of the node
+ * @param ready true if the node has caught up, has a leader and can serve requests
+ * @param notReadyReason a human-readable reason why the node is not ready, or empty if it is
+ * @param term the current Raft term
+ * @param commitIndex the highest log index known to be committed
+ * @param stateDigest a hash of the replicated state as 16 hexadecimal digits, equal on all nodes at the same log index
  * @param instances the number of registered instances
- * @param leases the number of leases, lapsed ones included
- * @param services the number of services with an instance
- * @param heldServices the services the storm governor holds, "namespace/service", at most 100 of them
+ * @param leases the number of leases, including expired ones
+ * @param services the number of services with at least one instance
+ * @param heldServices up to 100 of the services in self-preservation, as "namespace/service"
  * @param uptime the time since the node's process started
- * @param snapshotIndex the log index of the newest durable snapshot; 0 without one
- * @param diskSlow for how long the node's disk has been slow; zero when it is not
- * @param agreement how the node's state compares with that of the other nodes
- * @param featureLevel the feature level of the state, from 1: how much of what its nodes understand the cluster uses
- * @param supportedFeatureLevel the highest feature level that the node understands, from 1
- * @param tls how it uses TLS
- * @param accessMode whether it asks callers for rights
- * @param repairing true while the node restores a damaged log from the leader; it is not ready meanwhile
+ * @param snapshotIndex the log index of the newest durable snapshot, or 0 if there is none
+ * @param diskSlow how long the node's disk has been slow, or zero if it is not slow
+ * @param agreement the result of the consistency check against the other nodes
+ * @param featureLevel the feature level that the cluster currently uses, starting at 1
+ * @param supportedFeatureLevel the highest feature level that the node supports, starting at 1
+ * @param tls the TLS status of the node
+ * @param accessMode whether the node enforces access control
+ * @param repairing true while the node restores a damaged log from the leader, during which it is not ready
  */
 public record NodeStatus(
         AnswerHeader header,
@@ -53,7 +54,7 @@ public record NodeStatus(
         heldServices = List.copyOf(heldServices);
     }
 
-    /** Of a node that is not repairing its log. */
+    /** Creates the status of a node that is not repairing its log. */
     public NodeStatus(
             AnswerHeader header,
             String version,
@@ -97,7 +98,7 @@ public record NodeStatus(
                 false);
     }
 
-    /** Of a node that is open. */
+    /** Creates the status of a node that does not enforce access control and is not repairing its log. */
     public NodeStatus(
             AnswerHeader header,
             String version,
@@ -139,7 +140,7 @@ public record NodeStatus(
                 AccessMode.OPEN);
     }
 
-    /** Of a node without TLS. */
+    /** Creates the status of a node that uses neither TLS nor access control and is not repairing its log. */
     public NodeStatus(
             AnswerHeader header,
             String version,

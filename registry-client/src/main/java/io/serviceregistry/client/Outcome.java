@@ -1,9 +1,9 @@
 package io.serviceregistry.client;
 
-/** What became of a call that failed. */
+/** Whether a failed call may have taken effect. */
 public enum Outcome {
-    /** It had no effect and will have none. Every failed read is this. */
+    /** The call had no effect and never will. Every failed read has this outcome. */
     NOT_APPLIED,
-    /** It may have taken effect, or may yet. */
+    /** The call may have taken effect, or may still do so. */
     INDETERMINATE
 }

@@ -3,12 +3,12 @@ package io.serviceregistry.client;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a wait ends with that took too long, for something that goes on trying: says what that has met. */
+/** Creates the exception for a timed-out wait on a registration or watch, which keeps retrying in the background. */
 final class Overdue {
 
     private Overdue() {}
 
-    /** With the last failure, if there was one. */
+    /** Returns a timeout exception whose reason and cause are those of the last failed attempt, if there was one. */
     static UnavailableException because(String what, @Nullable RegistryException failure) {
         ErrorReason reason = failure == null ? ErrorReason.UNREACHABLE : failure.reason();
         return new UnavailableException(

@@ -3,9 +3,10 @@ package io.serviceregistry.client;
 import java.util.OptionalLong;
 
 /**
- * An override holds.
+ * The response to setting a status override.
  *
- * @param header where and when
- * @param registered how many instances are registered where it is on, 0 when nobody is yet; empty from nodes that do not say
+ * @param header the responding node and the revision of the response
+ * @param registered the number of instances currently registered in the scope of the override, which may be 0; empty if the node is too old
+ *     to report it
  */
 public record OverrideAnswer(AnswerHeader header, OptionalLong registered) {}

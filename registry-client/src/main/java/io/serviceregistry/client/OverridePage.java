@@ -3,12 +3,11 @@ package io.serviceregistry.client;
 import java.util.List;
 
 /**
- * A page of overrides: those of instances, then of services, then of zones, in the order of their names. Each page is of its own
- * revision.
+ * One page of status overrides. Different pages may reflect different revisions.
  *
- * @param header where and when
- * @param overrides the overrides
- * @param nextPageToken asks for the next page; empty when this is the last
+ * @param header the responding node and the revision of the response
+ * @param overrides the overrides of instances, then of services, then of zones, each group sorted by name
+ * @param nextPageToken the token that requests the next page, or empty on the last page
  */
 public record OverridePage(AnswerHeader header, List<StatusOverride> overrides, String nextPageToken) {
 
@@ -16,7 +15,7 @@ public record OverridePage(AnswerHeader header, List<StatusOverride> overrides, 
         overrides = List.copyOf(overrides);
     }
 
-    /** Whether there is a next page. */
+    /** Returns true if another page follows this one. */
     public boolean hasNext() {
         return !nextPageToken.isEmpty();
     }

@@ -5,13 +5,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for an operator's override, where nothing need be registered. It is about whoever registers there later, too.
+ * A request to set a status override, for example for maintenance or draining. The scope may have no instances yet: the override also
+ * applies to instances that register later.
  *
- * @param scope what it is to be on
+ * @param scope the instance, service or zone to override
  * @param status DRAINING, OUT_OF_SERVICE or DOWN
- * @param reason why, for people; at most 255 bytes
- * @param owner who, for people; at most 128 bytes
- * @param expiresAfter ends by itself after so much registry time, at most 30 days; null means never
+ * @param reason a human-readable reason, at most 255 bytes
+ * @param owner the person or team responsible for the override, at most 128 bytes
+ * @param expiresAfter the registry time until the override expires, at most 30 days, or null for no expiry
  */
 public record OverrideRequest(
         OverrideScope scope,
@@ -30,7 +31,7 @@ public record OverrideRequest(
         }
     }
 
-    /** An override of one instance that stays until it is cleared. */
+    /** Creates a request to override the status of one instance until the override is removed. */
     public OverrideRequest(InstanceKey key, EffectiveStatus status, String reason, String owner) {
         this(OverrideScope.instance(key), status, reason, owner, null);
     }

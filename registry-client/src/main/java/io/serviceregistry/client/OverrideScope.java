@@ -2,13 +2,13 @@ package io.serviceregistry.client;
 
 import java.util.Objects;
 
-/** What an operator's override is on: an instance, a service, or a zone, whether anything is registered there or not. */
+/** The target of a status override: an instance, a service or a zone. The target need not have any registered instances. */
 public sealed interface OverrideScope {
 
     /**
-     * One instance.
+     * The scope of a status override for one instance.
      *
-     * @param key the instance
+     * @param key the key of the instance
      */
     record OfInstance(InstanceKey key) implements OverrideScope {
 
@@ -28,10 +28,10 @@ public sealed interface OverrideScope {
     }
 
     /**
-     * Every instance of a service.
+     * The scope of a status override for all instances of a service.
      *
-     * @param namespace the namespace
-     * @param service the service
+     * @param namespace the namespace of the service
+     * @param service the name of the service
      */
     record OfService(String namespace, String service) implements OverrideScope {
 
@@ -47,10 +47,10 @@ public sealed interface OverrideScope {
     }
 
     /**
-     * Every instance of a zone, of whatever service.
+     * The scope of a status override for all instances in a zone, across all services of a namespace.
      *
-     * @param namespace the namespace
-     * @param zone the zone that the instances give as theirs
+     * @param namespace the namespace of the instances
+     * @param zone the zone that the instances registered with
      */
     record OfZone(String namespace, String zone) implements OverrideScope {
 
@@ -65,21 +65,21 @@ public sealed interface OverrideScope {
         }
     }
 
-    /** One instance. */
+    /** Returns the override scope of one instance. */
     static OverrideScope instance(InstanceKey key) {
         return new OfInstance(key);
     }
 
-    /** Every instance of a service. */
+    /** Returns the override scope of all instances of a service. */
     static OverrideScope service(String namespace, String service) {
         return new OfService(namespace, service);
     }
 
-    /** Every instance of a zone. */
+    /** Returns the override scope of all instances of a namespace in the given zone. */
     static OverrideScope zone(String namespace, String zone) {
         return new OfZone(namespace, zone);
     }
 
-    /** The namespace. */
+    /** Returns the namespace to which this scope belongs. */
     String namespace();
 }

@@ -3,16 +3,16 @@ package io.serviceregistry.client;
 import java.util.Objects;
 
 /**
- * Asks for a page of the overrides that there are.
+ * A query for one page of the active status overrides.
  *
- * @param namespace only those of this one; empty for all
- * @param pageSize the most overrides to answer with, 1 to 1,000
- * @param pageToken from the page before; empty for the first page
- * @param read how fresh the answer must be
+ * @param namespace the namespace to restrict the result to, or empty for all namespaces
+ * @param pageSize the maximum number of overrides to return, 1 to 1,000
+ * @param pageToken the token from the previous page, or empty for the first page
+ * @param read the consistency of the read
  */
 public record OverridesQuery(String namespace, int pageSize, String pageToken, ReadOptions read) {
 
-    /** The page size when none is chosen. */
+    /** The default number of status overrides per page. */
     public static final int DEFAULT_PAGE_SIZE = 100;
 
     public OverridesQuery {
@@ -24,27 +24,27 @@ public record OverridesQuery(String namespace, int pageSize, String pageToken, R
         Objects.requireNonNull(read, "read");
     }
 
-    /** The first page of those of all namespaces, linearizably. */
+    /** Returns a linearizable query for the first page of the status overrides in all namespaces. */
     public static OverridesQuery all() {
         return new OverridesQuery("", DEFAULT_PAGE_SIZE, "", ReadOptions.linearizable());
     }
 
-    /** Those of this namespace only. */
+    /** Returns a copy of this query that is restricted to one namespace. */
     public OverridesQuery withNamespace(String namespace) {
         return new OverridesQuery(namespace, pageSize, pageToken, read);
     }
 
-    /** With this page size instead. */
+    /** Returns a copy of this query with the given page size, 1 to 1,000. */
     public OverridesQuery withPageSize(int pageSize) {
         return new OverridesQuery(namespace, pageSize, pageToken, read);
     }
 
-    /** The page that this token asks for. */
+    /** Returns a copy of this query that requests the page with the given token. */
     public OverridesQuery withPageToken(String pageToken) {
         return new OverridesQuery(namespace, pageSize, pageToken, read);
     }
 
-    /** As fresh as this instead. */
+    /** Returns a copy of this query with the given read consistency. */
     public OverridesQuery withRead(ReadOptions read) {
         return new OverridesQuery(namespace, pageSize, pageToken, read);
     }

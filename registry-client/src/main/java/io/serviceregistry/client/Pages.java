@@ -7,10 +7,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all pages hold, one page after the other; fetches a page when the one before is used up. Not thread-safe.
+ * Iterates over the items of a paginated result, fetching the next page when the current one is exhausted. Not thread-safe.
  *
- * @param <P> a page
- * @param <T> what is on it
+ * @param <P> the page type
+ * @param <T> the item type
  */
 abstract class Pages<P, T> implements Iterator<T> {
 
@@ -19,7 +19,7 @@ abstract class Pages<P, T> implements Iterator<T> {
     private @Nullable P page;
     private int next;
 
-    /** {@code fetch} is asked for the page of a token. */
+    /** Creates an iterator that calls {@code fetch} with a page token to load each page. */
     Pages(String firstToken, Function<String, P> fetch) {
         this.firstToken = firstToken;
         this.fetch = fetch;
@@ -27,7 +27,7 @@ abstract class Pages<P, T> implements Iterator<T> {
 
     abstract List<T> contents(P page);
 
-    /** Asks for the page after this one; empty when it is the last. */
+    /** Returns the token of the next page, or an empty string if {@code page} is the last. */
     abstract String nextToken(P page);
 
     @Override

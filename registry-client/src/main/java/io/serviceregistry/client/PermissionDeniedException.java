@@ -2,21 +2,21 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The caller lacks a right. */
+/** Thrown if the caller lacks a permission that the request requires. */
 public final class PermissionDeniedException extends AccessRefusedException {
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public PermissionDeniedException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }
 
-    /** The caller's names; empty when the registry named none. */
+    /** Returns the principal names of the caller, or an empty string if the registry reported none. */
     public String caller() {
         return details().particular("caller");
     }
 
-    /** What he lacks, such as "REGISTER on default/payments"; empty when the registry named nothing. */
+    /** Returns the missing permission, such as "REGISTER on default/payments", or an empty string if the registry reported none. */
     public String missing() {
         return details().particular("missing");
     }

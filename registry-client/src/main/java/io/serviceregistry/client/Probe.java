@@ -8,24 +8,27 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * How the cluster checks an endpoint of an instance. What is empty or zero gets the registry's default.
+ * Describes how the cluster checks the health of an instance's endpoint over TCP, HTTP or gRPC. Components that are empty or zero take the
+ * registry's default.
  *
  * <pre>{@code
  * spec.withChecks(List.of(Check.probed("ready", Probe.http("/ready").withInterval(Duration.ofSeconds(5)))));
  * }</pre>
  *
- * @param kind what it speaks
- * @param endpoint the name of one of the instance's endpoints; by default the first. The schemes https and grpcs mean TLS
- * @param path HTTP: path and query, encoded as in a URL; gRPC: the service
- * @param method HTTP: GET, the default; HEAD, POST or OPTIONS
- * @param headers HTTP and gRPC. Readers get {@code (hidden)} for each value; a probe that is sent back as it was read keeps its values
- * @param statuses HTTP: those that pass; by default 2xx passes and 429 warns
- * @param bodyContains HTTP: a text that the body must contain
- * @param skipVerify true accepts any certificate
- * @param interval the time between two runs, at least 1 s; by default 10 s
- * @param timeout the longest run; by default 2 s, or less where a frozen service would stay UP beyond interval × failures
- * @param successes the good runs in a row that make the check pass; by default 1
- * @param failures the bad runs in a row that make it critical; by default 3
+ * @param kind the protocol
+ * @param endpoint the name of the endpoint to probe; the first endpoint by default. The schemes https and grpcs use TLS
+ * @param path for HTTP, the URL-encoded path and query; for gRPC, the service name
+ * @param method the HTTP method: GET (the default), HEAD, POST or OPTIONS
+ * @param headers the HTTP or gRPC request headers. Reads return each value as {@code (hidden)}; a probe that is sent back unchanged keeps
+ *     its values
+ * @param statuses the HTTP status codes that pass; by default 2xx passes and 429 is a warning
+ * @param bodyContains a text that the HTTP response body must contain
+ * @param skipVerify true to accept any TLS certificate
+ * @param interval the time between probes, at least 1 s; 10 s by default
+ * @param timeout the timeout of one probe; 2 s by default, or less if a hung service would otherwise stay UP for longer than interval ×
+ *     failures
+ * @param successes the number of consecutive successes after which the check passes; 1 by default
+ * @param failures the number of consecutive failures after which the check is critical; 3 by default
  */
 public record Probe(
         Kind kind,
@@ -40,15 +43,15 @@ public record Probe(
         Duration timeout,
         int successes,
         int failures) {
-    /** What a probe speaks. */
+    /** The protocol of a health check probe. */
     public enum Kind {
-        /** Passes when the port accepts a connection. */
+        /** A probe that passes if the port accepts a TCP connection. */
         TCP,
-        /** Sends a request. Follows redirects unless the probe lists statuses. */
+        /** A probe that sends an HTTP request. It follows redirects unless it lists the status codes that pass. */
         HTTP,
-        /** Passes when grpc.health.v1 answers SERVING. */
+        /** A probe that passes if the {@code grpc.health.v1} service responds with SERVING. */
         GRPC,
-        /** One that is newer than this library. */
+        /** A probe kind added in a newer registry version than this client library supports. */
         UNRECOGNIZED
     }
 
@@ -64,17 +67,17 @@ public record Probe(
         statuses = List.copyOf(statuses);
     }
 
-    /** Connects. */
+    /** Returns a probe that opens a TCP connection. */
     public static Probe tcp() {
         return of(Kind.TCP, "");
     }
 
-    /** Asks for a path, such as {@code /health}. */
+    /** Returns a probe that sends an HTTP request for the given path, such as {@code /health}. */
     public static Probe http(String path) {
         return of(Kind.HTTP, path);
     }
 
-    /** Asks for the health of a gRPC service; empty means the server. */
+    /** Returns a probe that checks the health of a gRPC service, or of the whole server if {@code service} is empty. */
     public static Probe grpc(String service) {
         return of(Kind.GRPC, service);
     }
@@ -83,7 +86,7 @@ public record Probe(
         return new Probe(kind, "", path, "", Map.of(), List.of(), "", false, Duration.ZERO, Duration.ZERO, 0, 0);
     }
 
-    /** At the endpoint of this name. */
+    /** Returns a copy of this probe that targets the endpoint with the given name. */
     public Probe withEndpoint(String endpoint) {
         return new Probe(
                 kind,
@@ -100,7 +103,7 @@ public record Probe(
                 failures);
     }
 
-    /** With this method. */
+    /** Returns a copy of this probe with the given HTTP method. */
     public Probe withMethod(String method) {
         return new Probe(
                 kind,
@@ -117,7 +120,7 @@ public record Probe(
                 failures);
     }
 
-    /** With these headers. */
+    /** Returns a copy of this probe with the given request headers. */
     public Probe withHeaders(Map<String, String> headers) {
         return new Probe(
                 kind,
@@ -134,7 +137,7 @@ public record Probe(
                 failures);
     }
 
-    /** Passing with these statuses alone. */
+    /** Returns a copy of this probe that passes only for the given HTTP status codes. */
     public Probe withStatuses(List<Integer> statuses) {
         return new Probe(
                 kind,
@@ -151,7 +154,7 @@ public record Probe(
                 failures);
     }
 
-    /** Passing only with this text in the body. */
+    /** Returns a copy of this probe that passes only if the response body contains the given text. */
     public Probe withBodyContains(String bodyContains) {
         return new Probe(
                 kind,
@@ -168,7 +171,7 @@ public record Probe(
                 failures);
     }
 
-    /** Accepting any certificate, or not. */
+    /** Returns a copy of this probe that skips TLS certificate verification if {@code skipVerify} is true. */
     public Probe withSkipVerify(boolean skipVerify) {
         return new Probe(
                 kind,
@@ -185,7 +188,7 @@ public record Probe(
                 failures);
     }
 
-    /** So often. */
+    /** Returns a copy of this probe that runs at the given interval. */
     public Probe withInterval(Duration interval) {
         return new Probe(
                 kind,
@@ -202,7 +205,7 @@ public record Probe(
                 failures);
     }
 
-    /** Failing after so long. */
+    /** Returns a copy of this probe that fails if it takes longer than the given timeout. */
     public Probe withTimeout(Duration timeout) {
         return new Probe(
                 kind,
@@ -219,7 +222,7 @@ public record Probe(
                 failures);
     }
 
-    /** Passing after so many good runs. */
+    /** Returns a copy of this probe whose check passes after the given number of consecutive successes. */
     public Probe withSuccesses(int successes) {
         return new Probe(
                 kind,
@@ -236,7 +239,7 @@ public record Probe(
                 failures);
     }
 
-    /** Critical after so many bad runs. */
+    /** Returns a copy of this probe whose check becomes critical after the given number of consecutive failures. */
     public Probe withFailures(int failures) {
         return new Probe(
                 kind,
@@ -253,7 +256,7 @@ public record Probe(
                 failures);
     }
 
-    /** Without the values of headers, which may be secrets. */
+    /** Returns a description that omits header values, because they may be secrets. */
     @Override
     public String toString() {
         return "Probe"

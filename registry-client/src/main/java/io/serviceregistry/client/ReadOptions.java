@@ -5,22 +5,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How fresh an answer must be.
+ * The consistency that a read requires.
  *
- * @param consistency the consistency
- * @param minRevision with AT_LEAST: the revision to wait for; 0 otherwise
- * @param maxAge with LOCAL: refuse an answer that may be older; null means no bound
+ * @param consistency the consistency level
+ * @param minRevision the revision to wait for with {@code AT_LEAST}, and 0 otherwise
+ * @param maxAge the maximum staleness with {@code LOCAL}, beyond which the read is rejected; null for no bound
  */
 public record ReadOptions(
         Consistency consistency, long minRevision, @Nullable Duration maxAge) {
 
-    /** What a read may cost and what it promises. */
+    /** The consistency levels of a read. */
     public enum Consistency {
-        /** Reflects every write acknowledged before the request, whichever node answers. Needs a majority. */
+        /** The read reflects every write acknowledged before it started, on any node. Requires a quorum. */
         LINEARIZABLE,
-        /** Reflects at least a given revision; waits for it until the deadline. */
+        /** The read reflects at least a given revision. The node waits for that revision until the deadline. */
         AT_LEAST,
-        /** What the node has, even without a majority; the header says how old it may be. */
+        /** The read returns the node's local state, even without a quorum. The response header reports the maximum staleness. */
         LOCAL
     }
 
@@ -37,22 +37,30 @@ public record ReadOptions(
         }
     }
 
-    /** The default: reflects every write acknowledged before the request. */
+    /** Returns the default options, with which a read reflects every write acknowledged before it started. */
     public static ReadOptions linearizable() {
         return LINEARIZABLE;
     }
 
-    /** Reflects at least {@code revision}, as found in the header of an earlier answer. */
+    /**
+     * Returns options for a read that reflects at least {@code revision}, usually taken from the header of an earlier response.
+     *
+     * @throws IllegalArgumentException if {@code revision} is negative
+     */
     public static ReadOptions atLeast(long revision) {
         return new ReadOptions(Consistency.AT_LEAST, revision, null);
     }
 
-    /** Whatever the node that answers has. */
+    /** Returns options for a read of the responding node's local state, however stale. */
     public static ReadOptions local() {
         return LOCAL;
     }
 
-    /** What the node that answers has, unless it may be older than {@code maxAge}, in whole milliseconds. */
+    /**
+     * Returns options for a read of the responding node's local state that fails if the state may be staler than {@code maxAge}.
+     *
+     * @throws IllegalArgumentException if {@code maxAge}, which is truncated to milliseconds, is less than 1 ms
+     */
     public static ReadOptions local(Duration maxAge) {
         return new ReadOptions(Consistency.LOCAL, 0, maxAge);
     }

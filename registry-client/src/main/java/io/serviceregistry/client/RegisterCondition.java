@@ -1,11 +1,11 @@
 package io.serviceregistry.client;
 
 /**
- * When the registry is to refuse a registration.
+ * A precondition of a registration.
  *
- * @param absent refuse with {@link InstanceExistsException} when the instance is there, lapsed or not
- * @param previousLeaseId the caller's former lease: refuse with {@link LeaseReplacedException} when a newer lease was
- *     granted since; 0 means no such condition
+ * @param absent if true, the registration fails with {@link InstanceExistsException} if the instance exists, even with an expired lease
+ * @param previousLeaseId the caller's previous lease, or 0 for no such condition. The registration fails with
+ *     {@link LeaseReplacedException} if the instance has since been granted a newer lease
  */
 public record RegisterCondition(boolean absent, long previousLeaseId) {
 
@@ -18,17 +18,17 @@ public record RegisterCondition(boolean absent, long previousLeaseId) {
         }
     }
 
-    /** Never: takes the instance over and fences its former holder. */
+    /** Returns the empty condition: the registration replaces any existing one and fences the previous lease holder. */
     public static RegisterCondition none() {
         return NONE;
     }
 
-    /** When the instance is there. */
+    /** Returns the condition that the instance is not registered yet. */
     public static RegisterCondition ifAbsent() {
         return IF_ABSENT;
     }
 
-    /** When a lease newer than {@code leaseId} was granted. */
+    /** Returns the condition that the instance has not been granted a newer lease than {@code leaseId}. */
     public static RegisterCondition previousLease(long leaseId) {
         return new RegisterCondition(false, leaseId);
     }

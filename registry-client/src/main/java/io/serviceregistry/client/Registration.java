@@ -9,14 +9,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An instance that registers and stays registered: its lease is renewed every third of its TTL, at another node when
- * one does not answer within a ninth, through outages of any length. A lease that the registry no longer knows is
- * replaced by a new registration that carries the latest spec.
+ * A handle to an instance that the client keeps registered, returned by {@link RegistryClient#keepRegistered}.
  *
- * <p>It stops by itself in two cases only: a newer registration of the same instance fences it for good, or the
- * registry refuses its spec. {@link #state()} and the listener tell.
+ * <p>The client renews the lease every third of its TTL, and fails over to another node if a renewal gets no response within a ninth of the
+ * TTL. It keeps trying through outages of any length. If the registry no longer has the lease, the client re-registers with the latest
+ * spec.
  *
- * <p>Thread-safe.
+ * <p>A registration stops on its own in only two cases: a newer registration of the same instance fences it, or the registry permanently
+ * rejects it. Both are reported by {@link #state()} and to the {@link RegistrationListener}.
+ *
+ * <p>This class is thread-safe.
  */
 public final class Registration implements AutoCloseable {
 
@@ -28,36 +30,39 @@ public final class Registration implements AutoCloseable {
         this.closeTimeout = closeTimeout;
     }
 
-    /** The state now. */
+    /** Returns the current state of this registration. */
     public RegistrationState state() {
         return kept.state().current();
     }
 
-    /** Why the registry refuses the caller; empty again once it is registered. It tries on, every 10 s at least. */
+    /**
+     * Returns the access error if the registry currently denies this caller, or empty once the instance is registered again. After a denial
+     * the client retries at least every 10 s.
+     */
     public Optional<AccessRefusedException> refusal() {
         return kept.state().refusal();
     }
 
-    /** What it wants the registry to know of the instance. */
+    /** Returns the latest spec of the instance, including updates that the registry has not acknowledged yet. */
     public InstanceSpec spec() {
         return kept.spec();
     }
 
-    /** What it has seen so far. */
+    /** Returns a snapshot of the renewal and re-registration counters. */
     public RegistrationCounters counters() {
         return kept.counters();
     }
 
     /**
-     * Waits until it is registered. It goes on trying when the wait is over.
+     * Blocks until the instance is registered. The client keeps trying to register after a timeout.
      *
-     * @return the lease, and the revision at which it was registered: a read at that revision or later shows it
-     * @throws UnavailableException if the timeout passed first. Its outcome is that of the wait: the instance may be registered by now, or
-     *     later
-     * @throws AccessRefusedException at once, while the registry refuses the caller
-     * @throws LeaseReplacedException if it is fenced
-     * @throws RegistryException if the registry refused it for good: as the registry said
-     * @throws IllegalStateException if it is closed
+     * @return the lease id and the revision of the registration; any read at or after that revision includes the instance
+     * @throws UnavailableException if the timeout elapses or the thread is interrupted. Its outcome refers only to the wait: the instance
+     *     may already be registered, or may be later
+     * @throws AccessRefusedException immediately, while the registry denies access
+     * @throws LeaseReplacedException if a newer registration has fenced this one
+     * @throws RegistryException if the registry has permanently rejected the registration
+     * @throws IllegalStateException if this registration is closed
      */
     public RegistrationState.Registered awaitRegistered(Duration timeout) {
         RegistrationState state;
@@ -76,8 +81,9 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Completes with the lease once it is registered for the first time, on a thread of the client's that may block; fails as
-     * {@link #awaitRegistered} throws, when it ends or is refused before that. Cancelling it ends nothing.
+     * Returns a future that completes when the instance is first registered, on a client thread that may block. If the registration stops
+     * or access is denied first, the future fails with the exception that {@link #awaitRegistered} would throw. Cancelling the future does
+     * not affect the registration.
      */
     public CompletableFuture<RegistrationState.Registered> registered() {
         return kept.settled().thenApply(state -> registeredOrThrow(state, ""));
@@ -106,29 +112,32 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Reports another status. Remembered: every later registration carries it.
+     * Changes the reported status of the instance. Later re-registrations also use the new status.
      *
-     * @return completes once the registry knows, however long that takes; fails with {@link InvalidFieldException} if
-     *     it
-     *     refuses, with IllegalStateException if the registration ends first
+     * @return a future without a timeout that completes when the registry has applied the change. It fails with
+     *     {@link InvalidFieldException} if the value is rejected, and with {@link IllegalStateException} if the registration stops first
      */
     public CompletableFuture<Void> updateStatus(ReportedStatus status) {
         return kept.change(spec -> spec.withStatus(status));
     }
 
-    /** Replaces the metadata; otherwise as {@link #updateStatus}. */
+    /** Replaces all metadata of the instance. The returned future behaves like that of {@link #updateStatus}. */
     public CompletableFuture<Void> updateMetadata(Map<String, String> metadata) {
         Map<String, String> copy = Map.copyOf(metadata);
         return kept.change(spec -> spec.withMetadata(copy));
     }
 
-    /** Replaces the checks; otherwise as {@link #updateStatus}. */
+    /** Replaces all health checks of the instance. The returned future behaves like that of {@link #updateStatus}. */
     public CompletableFuture<Void> updateChecks(List<Check> checks) {
         List<Check> copy = List.copyOf(checks);
         return kept.change(spec -> spec.withChecks(copy));
     }
 
-    /** Changes the weight; otherwise as {@link #updateStatus}. */
+    /**
+     * Changes the load balancing weight of the instance. The returned future behaves like that of {@link #updateStatus}.
+     *
+     * @throws IllegalArgumentException if {@code weight} is not positive
+     */
     public CompletableFuture<Void> updateWeight(int weight) {
         if (weight <= 0) {
             throw new IllegalArgumentException("weight: " + weight + " (expected: > 0)");
@@ -136,14 +145,15 @@ public final class Registration implements AutoCloseable {
         return kept.change(spec -> spec.withWeight(weight));
     }
 
-    /** Begins to close; completes once it has ended. */
+    /** Starts to {@linkplain #close close} this registration without blocking, and returns a future that completes when it has stopped. */
     public CompletableFuture<Void> closeAsync() {
         return state().isFinal() ? CompletableFuture.completedFuture(null) : kept.close(closeTimeout);
     }
 
     /**
-     * Ends it and, unless it was decided otherwise, removes the instance; by its lease, so that a newer holder is never
-     * removed. Best effort within the client's close timeout: what cannot be removed lapses. Any number of times.
+     * Stops renewing the lease and deregisters the instance, unless {@link RegistrationOptions#deregisterOnClose} is false. The request
+     * carries the lease id, so it never removes a newer registration. Blocks for up to the client's close timeout; if deregistration fails,
+     * the lease is left to expire. Has no effect if this registration has already stopped.
      */
     @Override
     public void close() {

@@ -1,10 +1,10 @@
 package io.serviceregistry.client;
 
 /**
- * What a {@link Registration} has seen so far.
+ * The cumulative counters of a {@link Registration}.
  *
- * @param renewals renewals answered, recoveries included
- * @param recoveries renewals that revived a lapsed lease
- * @param reRegistrations registrations after the first, because the lease was no longer known
+ * @param renewals the number of successful renewals, including recoveries
+ * @param recoveries the number of renewals that revived an expired lease
+ * @param reRegistrations the number of re-registrations after the registry no longer had the lease
  */
 public record RegistrationCounters(long renewals, long recoveries, long reRegistrations) {}

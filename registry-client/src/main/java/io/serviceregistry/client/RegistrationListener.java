@@ -1,30 +1,31 @@
 package io.serviceregistry.client;
 
 /**
- * Hears what becomes of a {@link Registration}. Called on one thread of the client, one call at a time, in order; a
- * listener that blocks delays later calls to listeners and nothing else. What it throws is logged.
+ * A listener for the events of a {@link Registration}. Callbacks run one at a time and in order, on a thread that all listeners of the
+ * client share. A callback that blocks delays other callbacks, but not renewals. Exceptions that it throws are logged.
  */
 public interface RegistrationListener {
 
-    /** The state changed. */
+    /** Called when the state of the registration has changed. */
     default void stateChanged(RegistrationState previous, RegistrationState current) {}
 
     /**
-     * The registry has begun to refuse the caller. The registration tries on, as Registering or Unreachable, until it is Registered.
+     * Called when the registry starts to deny access to the caller. The registration keeps retrying, in state {@code Registering} or
+     * {@code Unreachable}, until it is {@code Registered}.
      *
-     * @param refusal what the registry said
+     * @param refusal the error that the registry returned
      */
     default void refused(AccessRefusedException refusal) {}
 
     /**
-     * The lease had lapsed, so that others saw the instance as LAPSED for a while, and a renewal revived it.
+     * Called when a renewal has revived an expired lease. Other clients saw the instance as {@code LAPSED} in the meantime.
      *
-     * @param leaseId the lease, which goes on
+     * @param leaseId the lease, which is valid again
      */
     default void recovered(long leaseId) {}
 
     /**
-     * The registration was closed, and the registry has removed the instance. Without this it lapses.
+     * Called when the registry has removed the instance because the registration was closed. Not called if the lease is left to expire.
      *
      * @param revision the revision of the removal
      */

@@ -3,18 +3,18 @@ package io.serviceregistry.client;
 import java.util.Objects;
 
 /**
- * How a {@link Registration} behaves.
+ * The options of a {@link Registration}.
  *
- * @param ifAbsent refuse the first registration when the instance is there, rather than take it over
- * @param deregisterOnClose remove the instance on close; otherwise its lease is left to lapse
- * @param deregisterOnExit close it when the JVM ends in good order, as on SIGTERM, and the application has not; never true of one
- *     that is not to be removed on close
- * @param listener hears what becomes of it
+ * @param ifAbsent whether the first registration fails if the instance already exists, instead of replacing it
+ * @param deregisterOnClose whether closing deregisters the instance; otherwise its lease is left to expire
+ * @param deregisterOnExit whether a shutdown hook closes the registration on an orderly JVM exit, such as on SIGTERM, if the application
+ *     has not. Always false if {@code deregisterOnClose} is false
+ * @param listener the listener for the events of the registration
  */
 public record RegistrationOptions(
         boolean ifAbsent, boolean deregisterOnClose, boolean deregisterOnExit, RegistrationListener listener) {
 
-    /** Takes the instance over, deregisters on close and at the end of the JVM, tells nobody. */
+    /** The default options: replace an existing registration, deregister on close and on JVM exit, and notify no listener. */
     public static final RegistrationOptions DEFAULT =
             new RegistrationOptions(false, true, new RegistrationListener() {});
 
@@ -23,27 +23,30 @@ public record RegistrationOptions(
         deregisterOnExit = deregisterOnExit && deregisterOnClose;
     }
 
-    /** Deregisters at the end of the JVM if it does on close. */
+    /** Creates options that deregister on JVM exit if {@code deregisterOnClose} is true. */
     public RegistrationOptions(boolean ifAbsent, boolean deregisterOnClose, RegistrationListener listener) {
         this(ifAbsent, deregisterOnClose, deregisterOnClose, listener);
     }
 
-    /** With the first registration refused when the instance is there. */
+    /** Returns a copy of these options with which the first registration fails if the instance already exists. */
     public RegistrationOptions onlyIfAbsent() {
         return new RegistrationOptions(true, deregisterOnClose, deregisterOnExit, listener);
     }
 
-    /** Leaving the lease to lapse on close, as if the process had died. */
+    /** Returns a copy of these options that does not deregister on close or JVM exit. The lease expires as if the process had crashed. */
     public RegistrationOptions keptOnClose() {
         return new RegistrationOptions(ifAbsent, false, false, listener);
     }
 
-    /** Left alone at the end of the JVM: for an application that closes it itself, when it has finished what it does. */
+    /**
+     * Returns a copy of these options that does not deregister on JVM exit, for applications that close the registration in their own
+     * shutdown sequence.
+     */
     public RegistrationOptions keptOnExit() {
         return new RegistrationOptions(ifAbsent, deregisterOnClose, false, listener);
     }
 
-    /** Telling this listener. */
+    /** Returns a copy of these options with the given listener. */
     public RegistrationOptions withListener(RegistrationListener listener) {
         return new RegistrationOptions(ifAbsent, deregisterOnClose, deregisterOnExit, listener);
     }

@@ -3,56 +3,58 @@ package io.serviceregistry.client;
 import java.time.Instant;
 
 /**
- * Where a {@link Registration} stands.
+ * The lifecycle state of a {@link Registration}.
  *
  * <pre>
- * Registering --granted--> Registered --a round over all nodes went unanswered--> Unreachable
- *      ^                     |  ^ ^----------------- a renewal was answered -----------'  |
- *      '--- lease unknown ---+--|---------------------------------------------------------+
- *                            |  |                                                         |
- *                            '--'---- newer registration holds the instance ----> Fenced <'
- * Registering --refused for good--> Rejected                              any --close--> Closed
+ * Registering              --lease granted------------------> Registered
+ * Registering              --permanently rejected-----------> Rejected
+ * Registered               --no node responds to a renewal--> Unreachable
+ * Unreachable              --renewal succeeds---------------> Registered
+ * Registered, Unreachable  --lease unknown------------------> Registering
+ * any non-final state      --newer registration-------------> Fenced
+ * any non-final state      --close()------------------------> Closed
  * </pre>
  *
- * <p>Fenced, Rejected and Closed are final.
+ * <p>{@code Fenced}, {@code Rejected} and {@code Closed} are final.
  */
 public sealed interface RegistrationState {
 
-    /** Whether the state never changes again. */
+    /** Returns true if the registration has stopped, so that its state never changes again. */
     default boolean isFinal() {
         return false;
     }
 
     /**
-     * Not registered yet, or not any more; trying, for as long as it takes.
+     * The instance is not registered yet, or has lost its lease. The client retries indefinitely.
      *
-     * @param previousLeaseId the lease held before; 0 when there was none
+     * @param previousLeaseId the previous lease, or 0 if there was none
      */
     record Registering(long previousLeaseId) implements RegistrationState {}
 
     /**
-     * Registered, and renewals are answered.
+     * The instance is registered and its renewals succeed.
      *
-     * @param leaseId the lease
-     * @param revision the revision at which it was registered
+     * @param leaseId the current lease
+     * @param revision the revision at which the instance was registered
      */
     record Registered(long leaseId, long revision) implements RegistrationState {}
 
     /**
-     * Registered, but no node answers renewals, or they {@linkplain Registration#refusal refuse the caller};
-     * trying, for as long as it takes. Whether the lease has lapsed cannot be
-     * known from here: registry time stands still while the cluster hears nobody.
+     * The instance was registered, but no node responds to its renewals or the nodes {@linkplain Registration#refusal deny access}. The
+     * client retries indefinitely. It cannot determine whether the lease has expired, because registry time pauses while the cluster is
+     * unavailable.
      *
-     * @param leaseId the lease
-     * @param revision the revision at which it was registered
-     * @param since when the last answered renewal was sent, by this machine's wall clock, for people
+     * @param leaseId the current lease
+     * @param revision the revision at which the instance was registered
+     * @param since when the last successful renewal was sent, by the local wall clock; for display only
      */
     record Unreachable(long leaseId, long revision, Instant since) implements RegistrationState {}
 
     /**
-     * A newer registration holds the instance. This one never registers again by itself: whoever runs it decides.
+     * A newer registration of the instance has replaced this one. The client never re-registers automatically; that decision is left to the
+     * application.
      *
-     * @param leaseId the lease that was replaced; 0 when it was never learned
+     * @param leaseId the replaced lease, or 0 if the client never received a lease id
      */
     record Fenced(long leaseId) implements RegistrationState {
         @Override
@@ -62,10 +64,9 @@ public sealed interface RegistrationState {
     }
 
     /**
-     * The registry refuses the registration for good: the spec breaks a rule, or the instance is there and it was to
-     * be registered only if absent.
+     * The registry has permanently rejected the registration, because the spec is invalid or the instance had to be absent but exists.
      *
-     * @param cause what the registry said
+     * @param cause the error that the registry returned
      */
     record Rejected(RegistryException cause) implements RegistrationState {
         @Override
@@ -74,7 +75,7 @@ public sealed interface RegistrationState {
         }
     }
 
-    /** Closed by its owner. */
+    /** The application has closed the registration. */
     record Closed() implements RegistrationState {
         @Override
         public boolean isFinal() {

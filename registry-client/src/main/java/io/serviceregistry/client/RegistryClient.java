@@ -22,7 +22,7 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of the registry.
+ * A client of the service registry, which registers instances, discovers services and administers the cluster.
  *
  * <pre>{@code
  * try (RegistryClient client = RegistryClient.builder()
@@ -35,13 +35,16 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Every call is tried at other nodes, within the deadline of the call, until one answers. A mutating call carries
- * the same request id on every attempt, so that it takes effect once however often it is tried. Calls fail with a
- * {@link RegistryException}, which tells whether the call may have taken effect; {@link IndeterminateException} when
- * the deadline passed and it may have. The methods here block; {@link #async()} has the same ones with futures.
+ * <p><b>Retries.</b> A call is retried on other nodes until one responds or the call deadline passes. All attempts of a write carry the
+ * same request id, so the registry applies it at most once. Writes without an id, such as membership changes, are retried only if safe.
  *
- * <p>Thread-safe; one client is enough for a process, and all its registrations share its connections. An interrupt
- * ends the waiting, not the call, and leaves the thread interrupted.
+ * <p><b>Errors.</b> Besides the exceptions listed for each method, any call may throw {@link UnavailableException} if it was not applied in
+ * time or {@link AccessRefusedException} if access is denied, and any write may throw {@link IndeterminateException} if its outcome is
+ * unknown. All of them extend {@link RegistryException}. Calls on a closed client throw {@link IllegalStateException}.
+ *
+ * <p><b>Threads.</b> This class is thread-safe. One client per process is enough, and all its registrations share its connections. Calls
+ * block; {@link #async()} offers them with futures. If a waiting thread is interrupted, the method throws a {@link RegistryException} and
+ * preserves the interrupt status, but the request is not cancelled.
  */
 public final class RegistryClient implements AutoCloseable {
 
@@ -53,139 +56,144 @@ public final class RegistryClient implements AutoCloseable {
         this.async = new AsyncRegistryClient(runtime);
     }
 
-    /** Begins a client. */
+    /** Returns a new client builder. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** The same calls with futures. */
+    /** Returns the asynchronous API of this client, whose methods return futures. */
     public AsyncRegistryClient async() {
         return async;
     }
 
-    /** The name it was given. */
+    /** Returns the name of this client, as used in logs, thread names and metrics. */
     public String name() {
         return runtime.config().name();
     }
 
-    /** The random part of this client's request ids. */
+    /** Returns the random id of this client, which is part of all its request ids. */
     public String clientId() {
         return runtime.clientId();
     }
 
-    /** The address at which this client believes the leader to take calls; empty when it knows of none. */
+    /** Returns the client address of the last known leader, or empty if no leader is known. */
     public Optional<String> leaderAddress() {
         return runtime.leader();
     }
 
     /**
-     * Registers an instance and keeps it registered until the registration is closed or fenced, through outages of any
-     * length. Returns at once; {@link Registration#awaitRegistered} waits. When the JVM ends in good order, as on SIGTERM, what is
-     * still open is closed.
+     * Registers an instance and renews its lease in the background, through outages of any length, until the registration is closed or
+     * fenced. Returns immediately; use {@link Registration#awaitRegistered} to wait. An orderly JVM exit, such as on SIGTERM, closes the
+     * registration.
      */
     public Registration keepRegistered(InstanceSpec spec) {
         return keepRegistered(spec, RegistrationOptions.DEFAULT);
     }
 
-    /** The same, with options. */
+    /** Registers an instance and keeps it registered like {@link #keepRegistered(InstanceSpec)}, with the given options. */
     public Registration keepRegistered(InstanceSpec spec, RegistrationOptions options) {
         return new Registration(runtime.keep(spec, options), runtime.config().closeTimeout());
     }
 
     /**
-     * Registers an instance once, taking it over from a former holder; renewing its lease is the caller's business.
+     * Registers an instance, replacing any existing registration with the same key. The caller must {@linkplain #renew renew} the lease;
+     * {@link #keepRegistered} does so automatically.
      *
-     * @throws InvalidFieldException if the spec breaks a rule
-     * @throws LimitExceededException if the registry or the service is full
+     * @throws InvalidFieldException if the spec is invalid
+     * @throws LimitExceededException if the registry or the service has reached its instance limit
      */
     public GrantedLease register(InstanceSpec spec) {
         return register(spec, RegisterCondition.none());
     }
 
     /**
-     * Registers an instance once, under a condition.
+     * Registers an instance like {@link #register(InstanceSpec)}, but only if the condition is met.
      *
-     * @throws InstanceExistsException if it was to be absent and is there
-     * @throws LeaseReplacedException if a lease newer than the one named was granted
+     * @throws InstanceExistsException if the instance had to be absent but exists
+     * @throws LeaseReplacedException if the instance has been granted a newer lease than the one in the condition
      */
     public GrantedLease register(InstanceSpec spec, RegisterCondition condition) {
         return join(async.register(spec, condition), true);
     }
 
-    /** Renews leases, at most 10,000; each has its own outcome. */
+    /** Renews up to 10,000 leases, and returns a separate result for each. */
     public Renewals renew(Collection<Long> leaseIds) {
         return join(async.renew(leaseIds), true);
     }
 
     /**
-     * Changes what an instance says of itself.
+     * Updates the status, metadata, health checks or weight of a registered instance.
      *
-     * @throws InstanceNotFoundException if there is no such instance
-     * @throws LeaseReplacedException if the lease named is not the current one
-     * @throws LeaseUnknownException if the lease named was never granted or its instance is gone
-     * @throws RevisionMismatchException if the revision expected is not the instance's
+     * @throws InstanceNotFoundException if the instance is not registered
+     * @throws LeaseReplacedException if a newer registration has replaced the given lease
+     * @throws LeaseUnknownException if the lease was never granted or its instance was removed
+     * @throws RevisionMismatchException if the instance does not have the expected revision
      */
     public UpdateAnswer update(InstanceUpdate update) {
         return join(async.update(update), true);
     }
 
     /**
-     * Changes the result of one check, and leaves the others. Instance and lease are judged as by {@link #update}.
+     * Reports the result of one health check and leaves the others unchanged. The instance and the lease are verified as in
+     * {@link #update}.
      *
-     * @param leaseId the lease of the caller; 0 means whoever holds the instance
-     * @throws CheckNotFoundException if the instance has no check of this name
+     * @param leaseId the caller's lease, or 0 to match any lease
+     * @throws CheckNotFoundException if the instance has no health check with this name
      */
     public UpdateAnswer reportCheck(InstanceKey key, long leaseId, String name, CheckStatus status, String output) {
         return join(async.reportCheck(key, leaseId, name, status, output), true);
     }
 
     /**
-     * Removes an instance that the caller holds.
+     * Deregisters an instance if {@code leaseId} is its current lease.
      *
-     * @throws InstanceNotFoundException if there is no such instance
-     * @throws LeaseReplacedException if the lease is not the current one
-     * @throws LeaseUnknownException if the lease was never granted or its instance is gone
+     * @throws InstanceNotFoundException if the instance is not registered
+     * @throws LeaseReplacedException if a newer registration has replaced the lease
+     * @throws LeaseUnknownException if the lease was never granted or its instance was removed
      */
     public AnswerHeader deregister(InstanceKey key, long leaseId) {
         return join(async.deregister(key, leaseId), true);
     }
 
     /**
-     * Removes an instance, whoever holds it.
+     * Deregisters an instance regardless of which client holds its lease.
      *
-     * @throws InstanceNotFoundException if there is no such instance
+     * @throws InstanceNotFoundException if the instance is not registered
      */
     public AnswerHeader deregister(InstanceKey key) {
         return deregister(key, 0);
     }
 
-    /** Watches instances until the watch is closed, through outages of any length. Returns at once. */
+    /** Starts to watch the instances that match the query, and returns immediately. The watch reconnects until it is closed. */
     public InstanceWatch watch(WatchQuery query) {
         return watch(query, new WatchListener() {});
     }
 
-    /** The same, and tells a listener what it sees. */
+    /** Starts a watch like {@link #watch(WatchQuery)}, and notifies the listener of every change. */
     public InstanceWatch watch(WatchQuery query, WatchListener listener) {
         return new InstanceWatch(runtime.watch(query, listener), runtime.completions());
     }
 
     /**
-     * A live view of a service, until it is closed, through outages of any length. Returns at once, after reading what an
-     * earlier process saved, if the query names a directory.
+     * Opens a continuously updated local view of a service, which reconnects until it is closed. Does not wait for the registry, but first
+     * reads the cache file if the query has a cache directory.
      */
     public ServiceView view(ViewQuery query) {
         return new ServiceView(runtime.view(query), runtime);
     }
 
-    /** The instances of a service. A service that does not exist has none, and the answer says so. */
+    /**
+     * Returns the instances of a service that match the query. An unknown service is not an error: the result is empty, and
+     * {@link ServiceInstances#whyEmpty} gives the reason.
+     */
     public ServiceInstances discover(ServiceQuery query) {
         return join(async.discover(query), false);
     }
 
     /**
-     * All instances of a service from the page asked for on, in the order of their ids; pages are fetched as they are needed, a
-     * thousand instances each unless the query has a limit. Each page is of its own revision: an instance that matches all the
-     * while is there once. The stream is used once, by one thread; it fails where a page fails.
+     * Returns a lazy stream of the matching instances, sorted by id and starting at the query's page token. Pages have 1,000 instances
+     * unless the query has a limit. They may reflect different revisions, but an instance that matches throughout appears exactly once. The
+     * stream is for one use by one thread, and throws a {@link RegistryException} if a page cannot be fetched.
      */
     public Stream<Instance> allInstances(ServiceQuery query) {
         return StreamSupport.stream(
@@ -193,120 +201,122 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * One instance, in whatever status, linearizably.
+     * Returns one instance regardless of its status, using a linearizable read.
      *
-     * @throws InstanceNotFoundException if there is no such instance
+     * @throws InstanceNotFoundException if the instance is not registered
      */
     public InstanceAnswer getInstance(InstanceKey key) {
         return getInstance(key, ReadOptions.linearizable());
     }
 
     /**
-     * One instance, in whatever status.
+     * Returns one instance regardless of its status, using the given read consistency.
      *
-     * @throws InstanceNotFoundException if there is no such instance
+     * @throws InstanceNotFoundException if the instance is not registered
      */
     public InstanceAnswer getInstance(InstanceKey key, ReadOptions read) {
         return join(async.getInstance(key, read), false);
     }
 
-    /** A page of the services of a namespace, in the order of their names. */
+    /** Returns one page of the services in a namespace, sorted by name. */
     public ServicePage listServices(ServicesQuery query) {
         return join(async.listServices(query), false);
     }
 
     /**
-     * All services from the page asked for on, in the order of their names; pages are fetched as they are needed. Each
-     * page is of its own revision. The stream is used once, by one thread; it fails where a page fails.
+     * Returns a lazy stream of the services in a namespace, sorted by name and starting at the query's page token. Pages may reflect
+     * different revisions. The stream is for one use by one thread, and throws a {@link RegistryException} if a page cannot be fetched.
      */
     public Stream<ServiceSummary> allServices(ServicesQuery query) {
         return StreamSupport.stream(
                 Spliterators.spliteratorUnknownSize(new ServicePages(query, this::listServices), 0), false);
     }
 
-    /** A page of the namespaces that have an instance, in the order of their names. */
+    /** Returns one page of the namespaces that have at least one instance, sorted by name. */
     public NamespacePage listNamespaces(NamespacesQuery query) {
         return join(async.listNamespaces(query), false);
     }
 
-    /** The state of any one node. */
+    /** Returns the status of any reachable registry node. */
     public NodeStatus status() {
         return join(async.status(), false);
     }
 
-    /** The state of the node at an address, "host:port", which need not be one of the client's. */
+    /** Returns the status of the registry node at the given "host:port" address, which need not be one of the configured addresses. */
     public NodeStatus status(String address) {
         return join(async.status(address), false);
     }
 
-    /** The members of the cluster. */
+    /** Returns the members of the registry cluster. */
     public Members listMembers() {
         return join(async.listMembers(), false);
     }
 
     /**
-     * Sets or replaces the override of an instance, a service or a zone.
+     * Sets or replaces the status override of an instance, a service or a zone.
      *
-     * @throws FeatureLevelTooLowException if it is not of an instance and a member of the cluster runs an older version
-     * @throws LimitExceededException if there are as many as there may be
+     * @throws FeatureLevelTooLowException if the scope is a service or a zone, and a cluster member is too old to support that
+     * @throws LimitExceededException if the maximum number of overrides has been reached
      */
     public AnswerHeader setOverride(OverrideRequest override) {
         return join(async.setOverride(override), true);
     }
 
-    /** As {@link #setOverride}, and says how many instances are registered where it is on. */
+    /** Sets a status override like {@link #setOverride}, and also returns the number of registered instances in its scope. */
     public OverrideAnswer overrideStatus(OverrideRequest override) {
         return join(async.overrideStatus(override), true);
     }
 
     /**
-     * Lifts the override of an instance.
+     * Removes the status override of an instance.
      *
-     * @throws OverrideNotFoundException if there is none
+     * @throws OverrideNotFoundException if the instance has no override of its own
      */
     public AnswerHeader clearOverride(InstanceKey key) {
         return join(async.clearOverride(key), true);
     }
 
     /**
-     * Lifts the override of an instance, a service or a zone, and no other that its instances may have.
+     * Removes the status override with exactly this scope. Other overrides that affect the same instances remain.
      *
-     * @throws OverrideNotFoundException if there is none
+     * @throws OverrideNotFoundException if no override has this scope
      */
     public AnswerHeader clearOverride(OverrideScope scope) {
         return join(async.clearOverride(scope), true);
     }
 
-    /** A page of the overrides that there are: those of instances, then of services, then of zones. */
+    /** Returns one page of the active status overrides: first those of instances, then of services, then of zones. */
     public OverridePage listOverrides(OverridesQuery query) {
         return join(async.listOverrides(query), false);
     }
 
     /**
-     * Ends the storm governor's hold of a service.
+     * Ends self-preservation for a service, so that its expired instances no longer count as healthy. The registry starts self-preservation
+     * after a mass expiry, which is more likely a network failure than a failure of the instances.
      *
-     * @throws ServiceNotHeldException if it is not held
+     * @throws ServiceNotHeldException if the service is not in self-preservation
      */
     public AnswerHeader releaseHold(String namespace, String service) {
         return join(async.releaseHold(namespace, service), true);
     }
 
     /**
-     * Adds a member: returns when it has caught up and votes. When the time is over before, it may still come to that; to ask again
-     * does no harm.
+     * Adds a node to the cluster, and returns when it has caught up and is a voter. If the call times out, the node may still be added, and
+     * it is safe to retry.
      *
-     * @throws MembershipRefusedException if the node is not there or not a new one, another change is under way, or no
-     *     majority would answer
+     * @throws MembershipRefusedException if the node is unreachable or not new, if another membership change is in progress, or if the
+     *     change would leave no responsive majority
      */
     public AnswerHeader addMember(NewMember member) {
         return join(async.addMember(member), true);
     }
 
     /**
-     * Removes a member for good. Not repeated once it may have been done.
+     * Permanently removes a member from the cluster. The client does not retry after an attempt that may have succeeded.
      *
-     * @throws MemberNotFoundException if there is no such member
-     * @throws MembershipRefusedException if another change is under way, no majority would answer, or it is the only one
+     * @throws MemberNotFoundException if the node is not a member
+     * @throws MembershipRefusedException if another membership change is in progress, if the change would leave no responsive majority, or
+     *     if the node is the only member
      */
     public AnswerHeader removeMember(String nodeId) {
         return join(async.removeMember(nodeId), true);
@@ -324,119 +334,124 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * Hands leadership to a node, by its id. Not repeated once it may have been done.
+     * Transfers Raft leadership to the given node. The client does not retry after an attempt that may have succeeded.
      *
-     * @throws MembershipRefusedException if the members are being changed
+     * @throws MembershipRefusedException if a membership change is in progress
      */
     public AnswerHeader transferLeadership(String nodeId) {
         return join(async.transferLeadership(nodeId), true);
     }
 
-    /** Hands leadership to any other node. Not repeated once it may have been done. */
+    /** Transfers Raft leadership to any other node. The client does not retry after an attempt that may have succeeded. */
     public AnswerHeader transferLeadership() {
         return transferLeadership("");
     }
 
-    /** Who this client is to the registry, and what it may do. */
+    /** Returns the authenticated identity of this client and its permissions. */
     public Identity whoAmI() {
         return join(async.whoAmI(), false);
     }
 
     /**
-     * Sets or replaces a grant.
+     * Creates or replaces the grant that defines the permissions of one principal.
      *
-     * @throws TokenExistsException if another token has the name of a new one
-     * @throws GrantNotFoundException if it is for a token that is not there
-     * @throws LimitExceededException if there are as many as there may be
+     * @throws TokenExistsException if the request is for a new token whose name is already in use
+     * @throws GrantNotFoundException if the request is for an existing token, but no token has that name
+     * @throws LimitExceededException if the maximum number of grants has been reached
      */
     public AnswerHeader setGrant(GrantRequest grant) {
         return join(async.setGrant(grant), true);
     }
 
     /**
-     * Takes a grant away; a token is void with it.
+     * Revokes the grant of a principal. Revoking the grant of a token also invalidates the token.
      *
-     * @throws GrantNotFoundException if there is none
+     * @throws GrantNotFoundException if the principal has no grant
      */
     public AnswerHeader revokeGrant(String who) {
         return join(async.revokeGrant(who), true);
     }
 
-    /** A page of the grants; the first for an empty page token. */
+    /** Returns one page of the permission grants. An empty page token requests the first page. */
     public GrantPage listGrants(String pageToken, ReadOptions read) {
         return join(async.listGrants(pageToken, read), false);
     }
 
     /**
-     * Closes the registry, or opens it.
+     * Enables ({@code CLOSED}) or disables ({@code OPEN}) the enforcement of access control for the cluster.
      *
-     * @throws InvalidFieldException if it is to be opened at a node with {@code auth.mode: closed}
+     * @throws InvalidFieldException if {@code OPEN} is requested at a node that is configured with {@code auth.mode: closed}
      */
     public AnswerHeader setAccessMode(AccessMode mode) {
         return join(async.setAccessMode(mode), true);
     }
 
-    /** Who lacks a right at the node of an address, "host:port": each node knows its own callers. */
+    /**
+     * Returns the recent callers that lacked a permission at the node with the given "host:port" address. Each node tracks only its own
+     * callers.
+     */
     public MissingRights listMissingRights(String address) {
         return join(async.listMissingRights(address), false);
     }
 
-    /** Who changed the instances of a service, and why. */
+    /** Returns one page of the change history of a service: who changed its instances, and why. */
     public HistoryPage listHistory(HistoryQuery query) {
         return join(async.listHistory(query), false);
     }
 
     /**
-     * Writes a backup of the whole registry into a file that is there, in place of its content: the state at one log index, as any
-     * node gives it. A node that is lost on the way is replaced by another, from the beginning. On return the file is whole, verified, and
-     * on the disk; on an exception its content means nothing. Takes as long as it takes: the deadline of calls is none of a backup.
+     * Downloads a backup of the whole registry at one log index, and overwrites an existing file with it. If the sending node fails, the
+     * download restarts from another node. The call deadline does not apply.
      *
-     * @throws IOException if the file cannot be written, and {@link BackupDamagedException} if what came is not whole
+     * <p>On return, the file is complete, verified and fsynced. After an exception its content is undefined.
+     *
+     * @throws BackupDamagedException if the downloaded backup fails verification
+     * @throws IOException if the file does not exist or cannot be written
      */
     public BackupSummary backup(Path file, ReadOptions read, BackupProgress progress) throws IOException {
         return runtime.backup(file, read, progress);
     }
 
     /**
-     * Looks through the file of a backup; needs no registry.
+     * Verifies a backup file and returns its metadata, without contacting the registry.
      *
-     * @throws BackupDamagedException if it is damaged, cut off, or none
-     * @throws IOException if it cannot be read
+     * @throws BackupDamagedException if the file is corrupt, truncated or not a backup
+     * @throws IOException if the file cannot be read
      */
     public static BackupSummary verifyBackup(Path file) throws IOException {
         return verifyBackup(file, looked -> {});
     }
 
     /**
-     * The same, for those who want to know how far it is.
+     * Verifies a backup file like {@link #verifyBackup(Path)}, and reports the progress.
      *
-     * @param progress hears on this thread how many bytes were looked through
+     * @param progress receives the number of bytes verified so far, on the calling thread
      */
     public static BackupSummary verifyBackup(Path file, LongConsumer progress) throws IOException {
         return BackupReader.verify(file, progress);
     }
 
     /**
-     * What it has done since it was made, and what it holds now. Costs a look at each registration, watch and view, and holds
-     * up none of them; never blocks. What it says of a closed client stays as it was.
+     * Returns a snapshot of the counters and gauges of this client. Never blocks, and takes time proportional to the number of
+     * registrations, watches and views. The values no longer change after the client is closed.
      */
     public ClientStats stats() {
         return runtime.stats();
     }
 
-    /** Tells an observer of every call that ends from now on. */
+    /** Adds an observer that is notified of every call that completes from now on. */
     public void addCallObserver(CallObserver observer) {
         runtime.observe(observer);
     }
 
-    /** Tells an observer nothing more, but of calls that are ending. */
+    /** Removes a call observer. It may still be notified of calls that are completing concurrently. */
     public void removeCallObserver(CallObserver observer) {
         runtime.forget(observer);
     }
 
     /**
-     * Closes all registrations, which deregisters those that are not to stay, then ends all calls. Takes at most the
-     * configured time and about four seconds. Any number of times.
+     * Closes all registrations, which deregisters them unless their options prevent it, and then cancels all views, watches and calls.
+     * Blocks for at most the close timeout plus about four seconds. Has no effect if this client is already closed.
      */
     @Override
     public void close() {
@@ -454,10 +469,10 @@ public final class RegistryClient implements AutoCloseable {
         }
     }
 
-    /** Makes a client. Not thread-safe. */
+    /** A builder of {@link RegistryClient} instances. Not thread-safe. */
     public static final class Builder {
 
-        private static final int ATTEMPTS_IN_DEADLINE = 5; // so many nodes may hang and one is still asked in time
+        private static final int ATTEMPTS_IN_DEADLINE = 5; // leaves time to fail over past unresponsive nodes
         private static final Duration LONGEST_DEFAULT_ATTEMPT = Duration.ofSeconds(2);
 
         private final List<String> addresses = new ArrayList<>();
@@ -471,62 +486,67 @@ public final class RegistryClient implements AutoCloseable {
 
         private Builder() {}
 
-        /** Adds nodes, "host:port"; at least one is required. They are where it looks first, and whenever it is lost. */
+        /**
+         * Adds seed nodes as "host:port"; at least one is required. The client contacts them first, and falls back to them if no discovered
+         * member is reachable.
+         */
         public Builder addresses(String... more) {
             return addresses(Arrays.asList(more));
         }
 
-        /** Adds nodes, "host:port"; at least one is required. */
+        /** Adds seed nodes as "host:port"; at least one is required. */
         public Builder addresses(Collection<String> more) {
             addresses.addAll(more);
             return this;
         }
 
-        /** Names the client in logs and thread names; "registry-client" by default. */
+        /** Sets the name of the client in logs, thread names and metrics. The default is "registry-client". */
         public Builder name(String name) {
             this.name = name;
             return this;
         }
 
-        /** The longest a call takes, all its attempts included; 10 s by default. */
+        /** Sets the maximum duration of a call, including all retries. The default is 10 s. */
         public Builder callDeadline(Duration callDeadline) {
             this.callDeadline = callDeadline;
             return this;
         }
 
         /**
-         * The longest one attempt takes before another node is tried; a fifth of the deadline, 2 s at most, by default.
+         * Sets the maximum duration of one attempt, after which another node is tried. Must not exceed the call deadline. The default is a
+         * fifth of the call deadline, but at most 2 s.
          */
         public Builder attemptTimeout(Duration attemptTimeout) {
             this.attemptTimeout = attemptTimeout;
             return this;
         }
 
-        /** The longest that closing waits for deregistrations; 3 s by default. */
+        /** Sets the maximum time that closing waits for deregistrations. The default is 3 s. */
         public Builder closeTimeout(Duration closeTimeout) {
             this.closeTimeout = closeTimeout;
             return this;
         }
 
         /**
-         * Whether the client follows the members of the cluster, and uses those that it reaches at the addresses that they
-         * name; true by default. The addresses given to {@link #addresses} are kept in any case.
+         * Sets whether the client discovers the cluster members and uses those that are reachable at their advertised addresses. The
+         * default is true. The seed nodes from {@link #addresses} are always retained.
          */
         public Builder learnMembers(boolean learnMembers) {
             this.learnMembers = learnMembers;
             return this;
         }
 
-        /** Speaks TLS to every node, learned ones included, and never falls back to plaintext; plaintext by default. */
+        /** Enables TLS for all nodes, including discovered ones, with no fallback to plaintext. The default is plaintext. */
         public Builder tls(ClientTls tls) {
             this.tls = Objects.requireNonNull(tls, "tls");
             return this;
         }
 
         /**
-         * Sends a token of the registry, or a JWT. In plaintext it goes to loopback alone: other nodes count as unreachable.
+         * Authenticates with a registry token or a JWT. Without TLS the token is sent only to loopback addresses, and other nodes are
+         * treated as unreachable.
          *
-         * @param token asked for each attempt and each stream, by any thread; must not block
+         * @param token supplies the token for each attempt and each stream; must be thread-safe and must not block
          */
         public Builder token(Supplier<String> token) {
             this.token = BearerToken.of(Objects.requireNonNull(token, "token"));
@@ -534,9 +554,10 @@ public final class RegistryClient implements AutoCloseable {
         }
 
         /**
-         * As {@link #token}, from a file: a change counts for the next call. While the file is missing or empty, the former token stays.
+         * Authenticates like {@link #token}, with a token that is read from a file. A change to the file applies to the next call. While
+         * the file is missing or empty, the previous token stays in use.
          *
-         * @throws IllegalArgumentException if the file holds no token now
+         * @throws IllegalArgumentException if the file does not currently contain a token
          */
         public Builder tokenFile(Path file) {
             this.token = BearerToken.in(file);
@@ -544,9 +565,9 @@ public final class RegistryClient implements AutoCloseable {
         }
 
         /**
-         * Makes the client. Connects to nobody yet.
+         * Builds the client. No connection is opened until the client is used.
          *
-         * @throws IllegalArgumentException if an address or a duration makes no sense, or the files of TLS cannot be read
+         * @throws IllegalArgumentException if an address or a duration is invalid, or if a TLS file cannot be read
          */
         public RegistryClient build() {
             Duration attempt = attemptTimeout;

@@ -3,11 +3,11 @@ package io.serviceregistry.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call to the registry did not work out. Subclasses name what the caller can act upon; this class itself stands for
- * the rest, such as a reason that is newer than this library.
+ * Thrown if a call to the registry fails. Subclasses identify errors that a caller can handle; this class itself is thrown for all others,
+ * such as error codes that are newer than this library.
  *
- * <p>Every exception tells whether the call may have taken effect ({@link #outcome()}) and whether it is safe to make
- * it again ({@link #isRetrySafe()}). By the time a caller sees one, the library has already retried what it may.
+ * <p>{@link #outcome()} reports whether the call may have taken effect, and {@link #isRetrySafe()} whether it is safe to retry. The library
+ * has already made all the retries that it safely can.
  */
 public class RegistryException extends RuntimeException {
 
@@ -15,31 +15,31 @@ public class RegistryException extends RuntimeException {
 
     private final ErrorDetails details;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public RegistryException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, cause);
         this.details = details;
     }
 
-    /** The stable reason. */
+    /** Returns the stable error code. */
     public ErrorReason reason() {
         return details.reason();
     }
 
-    /** Whether the call may have taken effect. */
+    /** Returns whether the failed call may have taken effect. */
     public Outcome outcome() {
         return details.outcome();
     }
 
     /**
-     * Whether making the same call again cannot take effect twice and may work out. False both when it would be refused
-     * again and when the first call may have been applied: then look before repeating it.
+     * Returns true if a retry may succeed and cannot apply the request twice. Returns false if a retry would be rejected again, or if the
+     * call may have been applied; in that case read the current state before repeating it.
      */
     public boolean isRetrySafe() {
         return details.retrySafe();
     }
 
-    /** Everything known of the error. */
+    /** Returns all machine-readable details of the error. */
     public ErrorDetails details() {
         return details;
     }

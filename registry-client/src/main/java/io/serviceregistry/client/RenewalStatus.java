@@ -1,17 +1,17 @@
 package io.serviceregistry.client;
 
-/** What became of one renewal. */
+/** The result of renewing one lease. */
 public enum RenewalStatus {
-    /** The lease runs for another TTL. */
+    /** The lease was extended by its TTL. */
     RENEWED,
-    /** The lease had lapsed; it is alive again. */
+    /** The lease had expired, and is now valid again. */
     RECOVERED,
-    /** Final: a newer registration holds the instance. The caller is fenced and must not register by itself. */
+    /** A newer registration has replaced the lease. The caller is permanently fenced and must not re-register automatically. */
     REPLACED,
-    /** Not known: removed, or never granted. Register again, naming the former lease. */
+    /** The lease was removed or never granted. Register again with {@link RegisterCondition#previousLease}. */
     UNKNOWN,
-    /** An outcome that this library is too old to know. */
+    /** A renewal result added in a newer registry version than this client library supports. */
     UNRECOGNIZED,
-    /** Not renewed: the caller lacks REGISTER on its service. */
+    /** The lease was not renewed, because the caller lacks the REGISTER permission on its service. */
     DENIED
 }

@@ -5,10 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What became of the renewals asked for.
+ * The response to a batch of lease renewals.
  *
- * @param header where and when
- * @param outcomes one outcome by lease id, in the order asked
+ * @param header the responding node and the revision of the response
+ * @param outcomes the result for each lease id, in request order
  */
 public record Renewals(AnswerHeader header, Map<Long, RenewalStatus> outcomes) {
 

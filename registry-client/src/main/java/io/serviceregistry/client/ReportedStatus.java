@@ -1,17 +1,17 @@
 package io.serviceregistry.client;
 
-/** What an instance says of itself. */
+/** The status that an instance reports about itself. Callers see the {@link EffectiveStatus}. */
 public enum ReportedStatus {
-    /** Not ready for calls yet. */
+    /** The instance is not ready for requests yet. */
     STARTING,
-    /** Ready for calls. */
+    /** The instance is ready for requests. */
     UP,
-    /** Running, but unable to serve. */
+    /** The instance is running, but cannot serve requests. */
     DOWN,
-    /** Taken out by its owner. */
+    /** The registrant has taken the instance out of service. */
     OUT_OF_SERVICE,
-    /** Finishing the calls it has; takes no new ones. */
+    /** The instance is finishing its in-flight requests and accepts no new ones. */
     DRAINING,
-    /** A status that this library is too old to know; never sent. */
+    /** A reported status added in a newer registry version than this client library supports. Never sent to the registry. */
     UNRECOGNIZED
 }

@@ -2,12 +2,15 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The instance changed since the caller looked. Nothing was applied; read again, then decide. */
+/**
+ * Thrown if the instance has changed since the revision that the caller expected. The request was not applied; read the instance again
+ * before retrying.
+ */
 public final class RevisionMismatchException extends RegistryException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public RevisionMismatchException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }

@@ -10,11 +10,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Allows verbs on services.
+ * An access control rule that allows operations on the matching services.
  *
- * @param verbs at least one
- * @param namespace a name, or the beginning of names followed by a star
- * @param service the same
+ * @param verbs the allowed operations, at least one
+ * @param namespace a namespace name, or a prefix followed by {@code *}
+ * @param service a service name, or a prefix followed by {@code *}
  */
 public record Rule(Set<Verb> verbs, String namespace, String service) {
     public Rule {
@@ -27,10 +27,10 @@ public record Rule(Set<Verb> verbs, String namespace, String service) {
     }
 
     /**
-     * Reads {@code VERB[,VERB]:[NAMESPACE/]SERVICE}, such as {@code register,discover:payments}. Only {@code admin} may stand alone, so
-     * that a forgotten service never allows everything.
+     * Parses a rule of the form {@code VERB[,VERB]:[NAMESPACE/]SERVICE}, such as {@code register,discover:payments}. Only {@code admin} may
+     * omit the service, so that a forgotten service never grants access to everything.
      *
-     * @throws IllegalArgumentException if it has another form
+     * @throws IllegalArgumentException if the text is not a valid rule
      */
     public static Rule parse(String text) {
         String[] parts = text.split(":", 2);
@@ -50,7 +50,7 @@ public record Rule(Set<Verb> verbs, String namespace, String service) {
                 verbs, names.size() == 1 ? InstanceKey.DEFAULT_NAMESPACE : names.get(0), names.get(names.size() - 1));
     }
 
-    /** As {@link #parse} reads it. */
+    /** Returns this rule in the format that {@link #parse} accepts. */
     @Override
     public String toString() {
         return verbs.stream().map(verb -> verb.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(","))

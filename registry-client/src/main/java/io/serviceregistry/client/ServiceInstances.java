@@ -6,17 +6,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of one service at one revision, or a page of them.
+ * The response to a service lookup: the matching instances at one revision, or one page of them.
  *
- * @param header where and when
- * @param service the service asked for
- * @param instances the instances of this page, in the order of their ids
- * @param emptyReason why none matches; null when some do, be it on the pages before
- * @param held true while the storm governor holds the service: lapsed instances are answered as if healthy
+ * @param header the responding node and the revision of the response
+ * @param service the name of the requested service
+ * @param instances the instances on this page, sorted by id
+ * @param emptyReason the reason why no instance matches, or null if any does, even on an earlier page
+ * @param held true while the service is in self-preservation, during which expired instances are returned as healthy
  * @param total the number of instances of the service before filtering
- * @param matching the number of them that match, on whatever page
- * @param spilledOver true when the preferred zone has too few healthy instances, so that those of all zones are here
- * @param nextPageToken asks for the next page; empty when nothing follows
+ * @param matching the number of matching instances on all pages
+ * @param spilledOver true if the preferred zone has too few healthy instances, so that the result covers all zones
+ * @param nextPageToken the token that requests the next page, or empty on the last page
  */
 public record ServiceInstances(
         AnswerHeader header,
@@ -36,12 +36,12 @@ public record ServiceInstances(
         Objects.requireNonNull(nextPageToken, "nextPageToken");
     }
 
-    /** Why none matches, when none does. */
+    /** Returns the reason why no instance matches the query, or empty if any does. */
     public Optional<EmptyReason> whyEmpty() {
         return Optional.ofNullable(emptyReason);
     }
 
-    /** Whether there is a next page. */
+    /** Returns true if another page follows this one. */
     public boolean hasNext() {
         return !nextPageToken.isEmpty();
     }

@@ -2,12 +2,12 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The storm governor does not hold the service. Nothing was applied. */
+/** Thrown on a request to end self-preservation for a service that is not in self-preservation. The request was not applied. */
 public final class ServiceNotHeldException extends RegistryException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public ServiceNotHeldException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }

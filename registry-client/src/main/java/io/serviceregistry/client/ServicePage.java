@@ -3,11 +3,11 @@ package io.serviceregistry.client;
 import java.util.List;
 
 /**
- * A page of services, in the order of their names. Each page is of its own revision.
+ * One page of services. Different pages may reflect different revisions.
  *
- * @param header where and when
- * @param services the services
- * @param nextPageToken asks for the next page; empty when this is the last
+ * @param header the responding node and the revision of the response
+ * @param services the services, sorted by name
+ * @param nextPageToken the token that requests the next page, or empty on the last page
  */
 public record ServicePage(AnswerHeader header, List<ServiceSummary> services, String nextPageToken) {
 
@@ -15,7 +15,7 @@ public record ServicePage(AnswerHeader header, List<ServiceSummary> services, St
         services = List.copyOf(services);
     }
 
-    /** Whether there is a next page. */
+    /** Returns true if another page follows this one. */
     public boolean hasNext() {
         return !nextPageToken.isEmpty();
     }

@@ -3,7 +3,7 @@ package io.serviceregistry.client;
 import java.util.List;
 import java.util.function.Function;
 
-/** The services of all pages. */
+/** Iterates over the services of a namespace across all result pages. */
 final class ServicePages extends Pages<ServicePage, ServiceSummary> {
 
     ServicePages(ServicesQuery query, Function<ServicesQuery, ServicePage> fetch) {

@@ -3,18 +3,18 @@ package io.serviceregistry.client;
 import java.util.Objects;
 
 /**
- * Asks for the instances of one service.
+ * An immutable query for the instances of one service. Start with {@link #of} and change the defaults with the {@code with} methods.
  *
- * @param namespace the namespace
- * @param service the service
- * @param filter which instances
- * @param selector which of these, by tags, zone and metadata: terms such as {@code version=2}, {@code zone in (a,b)},
- *     {@code !canary}, all of which must hold; empty means all
- * @param zone where they should be, if that can be had
- * @param page which part of them
- * @param leaseState whether to tell {@link Instance#renewals} and {@link Instance#leaseRemaining}, which change all the time;
- *     without them a node answers from what it has encoded once
- * @param read how fresh the answer must be
+ * @param namespace the namespace of the service
+ * @param service the name of the service
+ * @param filter the statuses to include
+ * @param selector a selector on tags, zone and metadata, or empty to match all instances. Every term must match, such as {@code version=2},
+ *     {@code zone in (a,b)} or {@code !canary}
+ * @param zone the zone whose instances are preferred
+ * @param page the page of the result to return
+ * @param leaseState whether to include {@link Instance#renewals} and {@link Instance#leaseRemaining}. They change constantly, and without
+ *     them the node can serve a cached response
+ * @param read the consistency of the read
  */
 public record ServiceQuery(
         String namespace,
@@ -37,15 +37,15 @@ public record ServiceQuery(
     }
 
     /**
-     * The zone to call rather than others. While it has enough healthy instances that match, those of other zones are not
-     * answered; when it has not, all that match are, and {@link ServiceInstances#spilledOver} says so.
+     * The zone preference of a query. If the zone has enough healthy matching instances, only that zone's instances are returned. Otherwise
+     * the result covers all zones, and {@link ServiceInstances#spilledOver} is true.
      *
-     * @param name the zone; empty for no preference
-     * @param minInstances how many healthy instances are enough, 1 to 100,000; 1 without a preference
+     * @param name the preferred zone, or empty for no preference
+     * @param minInstances the minimum number of healthy instances in the zone, 1 to 100,000; must be 1 without a preference
      */
     public record PreferredZone(String name, int minInstances) {
 
-        /** All zones alike. */
+        /** The preference that treats all zones equally. */
         public static final PreferredZone NONE = new PreferredZone("", 1);
 
         public PreferredZone {
@@ -58,22 +58,22 @@ public record ServiceQuery(
             }
         }
 
-        /** True without a preference. */
+        /** Returns true if no zone is preferred. */
         public boolean isNone() {
             return name.isEmpty();
         }
     }
 
     /**
-     * A part of the instances, which are in the order of their ids.
+     * The pagination of a query. Instances are sorted by id.
      *
-     * @param limit the most, 1 to 100,000; 0 for all
-     * @param token from the answer before, to go on after its last instance; empty for the first page. All else that the query
-     *     asks for must be as it was, but the limit, the lease state and how fresh the answer must be
+     * @param limit the maximum number of instances to return, 1 to 100,000, or 0 for no limit
+     * @param token the token from the previous page, or empty for the first page. Between pages, only the limit, the lease state option and
+     *     the read consistency of the query may change
      */
     public record Page(int limit, String token) {
 
-        /** All at once. */
+        /** The pagination that returns all instances in one response. */
         public static final Page ALL = new Page(0, "");
 
         public Page {
@@ -84,7 +84,7 @@ public record ServiceQuery(
         }
     }
 
-    /** All healthy instances of a service of the default namespace, linearizably. */
+    /** Returns a linearizable query for all healthy instances of a service in the default namespace. */
     public static ServiceQuery of(String service) {
         return new ServiceQuery(
                 InstanceKey.DEFAULT_NAMESPACE,
@@ -97,50 +97,56 @@ public record ServiceQuery(
                 ReadOptions.linearizable());
     }
 
-    /** In this namespace instead. */
+    /** Returns a copy of this query for the given namespace. */
     public ServiceQuery inNamespace(String namespace) {
         return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read);
     }
 
-    /** With this filter instead. */
+    /** Returns a copy of this query with the given status filter. */
     public ServiceQuery withFilter(InstanceFilter filter) {
         return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read);
     }
 
-    /** With this selector instead. */
+    /** Returns a copy of this query with the given selector on tags, zone and metadata. */
     public ServiceQuery withSelector(String selector) {
         return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read);
     }
 
-    /** Those of this zone, as long as one of them is healthy; empty for those of all zones. */
+    /** Returns a copy of this query that prefers the given zone while it has a healthy instance. An empty zone removes the preference. */
     public ServiceQuery withPreferredZone(String zone) {
         return withPreferredZone(zone, 1);
     }
 
-    /** Those of this zone, as long as so many of them are healthy. */
+    /**
+     * Returns a copy of this query that prefers the given zone while it has at least {@code minInZone} healthy instances.
+     *
+     * @throws IllegalArgumentException if {@code minInZone} is not positive, or is not 1 for an empty zone
+     */
     public ServiceQuery withPreferredZone(String zone, int minInZone) {
         PreferredZone preferred = new PreferredZone(zone, minInZone);
         return new ServiceQuery(namespace, service, filter, selector, preferred, page, leaseState, read);
     }
 
-    /** So many at most instead; 0 for all. */
+    /** Returns a copy of this query that returns at most {@code limit} instances per page, or all instances if it is 0. */
     public ServiceQuery withLimit(int limit) {
         return new ServiceQuery(
                 namespace, service, filter, selector, zone, new Page(limit, page.token()), leaseState, read);
     }
 
-    /** The page that this token asks for. */
+    /** Returns a copy of this query that requests the page with the given token. */
     public ServiceQuery withPageToken(String pageToken) {
         return new ServiceQuery(
                 namespace, service, filter, selector, zone, new Page(page.limit(), pageToken), leaseState, read);
     }
 
-    /** Without the state of their leases: {@link Instance#renewals} is 0 and {@link Instance#leaseRemaining} null. */
+    /**
+     * Returns a copy of this query that omits the lease state: {@link Instance#renewals} is 0 and {@link Instance#leaseRemaining} is null.
+     */
     public ServiceQuery withoutLeaseState() {
         return new ServiceQuery(namespace, service, filter, selector, zone, page, false, read);
     }
 
-    /** As fresh as this instead. */
+    /** Returns a copy of this query with the given read consistency. */
     public ServiceQuery withRead(ReadOptions read) {
         return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read);
     }

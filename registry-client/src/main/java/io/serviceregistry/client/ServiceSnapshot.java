@@ -6,27 +6,29 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link ServiceView} knows of its service at one moment. Immutable. */
+/** An immutable snapshot of the instances in a {@link ServiceView}. */
 public final class ServiceSnapshot {
 
-    /** Where it is from. */
+    /** The origin of the instances in a snapshot. */
     public enum Source {
-        /** Nowhere: nothing is known yet. Its being empty says nothing about the service. */
+        /** No data has been loaded yet. The snapshot is empty, but the service may still have instances. */
         NONE,
-        /** The registry: these were the instances at the snapshot's revision. */
+        /** The instances are those that the registry had at the snapshot's revision. */
         REGISTRY,
         /**
-         * The registry, earlier: what it said last names no instance and does not say what became of these. So it is when a
-         * cluster was set up anew, and its instances have yet to come back.
+         * The snapshot retains instances that the registry no longer lists but never reported as removed. This happens if a cluster was
+         * rebuilt or restored and the instances have not re-registered yet.
          */
         KEPT,
-        /** A file that an earlier process left: the registry has not been reached since this one began. */
+        /** The instances come from the cache file of an earlier process, because the registry has not been reached yet. */
         CACHE,
-        /** The addresses given with the query: the registry has not been reached, and no file was there. */
+        /**
+         * The instances are the fallback addresses of the query, because the registry has not been reached yet and there is no cache file.
+         */
         FALLBACK
     }
 
-    /** The snapshot of a view that knows nothing. */
+    /** The empty snapshot of a view that has not loaded any data. */
     public static final ServiceSnapshot NONE = new ServiceSnapshot(Source.NONE, 0, List.of(), null, null);
 
     private final Source source;
@@ -51,72 +53,75 @@ public final class ServiceSnapshot {
     }
 
     /**
-     * What the registry says.
+     * Returns a snapshot of instances that were received from the registry.
      *
-     * @param revision the revision
-     * @param all the instances, in whatever status, in the order of their ids
-     * @param whyNone why there is none; read only when {@code all} is empty
+     * @param revision the revision of the registry state
+     * @param all the instances in any status, sorted by id
+     * @param whyNone the reason why there are no instances; used only if {@code all} is empty
      */
     public static ServiceSnapshot registry(long revision, List<Instance> all, EmptyReason whyNone) {
         Objects.requireNonNull(whyNone, "whyNone");
         return new ServiceSnapshot(Source.REGISTRY, revision, all, whyNoneHealthy(all, whyNone), null);
     }
 
-    /** What was saved at a time by this machine's wall clock. */
+    /** Returns a snapshot of instances from a cache file that was written at {@code savedAt}, by the local wall clock. */
     public static ServiceSnapshot cache(long revision, List<Instance> all, Instant savedAt) {
         Objects.requireNonNull(savedAt, "savedAt");
         return new ServiceSnapshot(
                 Source.CACHE, revision, all, whyNoneHealthy(all, EmptyReason.NO_SUCH_SERVICE), savedAt);
     }
 
-    /** Instances made of fixed addresses. */
+    /** Returns a snapshot of instances that were built from fallback addresses. */
     public static ServiceSnapshot fallback(List<Instance> all) {
         return new ServiceSnapshot(Source.FALLBACK, 0, all, whyNoneHealthy(all, EmptyReason.NO_SUCH_SERVICE), null);
     }
 
-    /** The same instances, which the registry named earlier and names no more without a reason. */
+    /** Returns a copy of this snapshot with the source {@link Source#KEPT}. */
     public ServiceSnapshot kept() {
         return new ServiceSnapshot(Source.KEPT, revision, all, noneHealthy, savedAt);
     }
 
-    /** Where it is from. */
+    /** Returns the origin of the instances in this snapshot. */
     public Source source() {
         return source;
     }
 
-    /** The revision of the state that named these instances; 0 when no registry did. */
+    /** Returns the registry revision of this snapshot, or 0 if it is not based on data from the registry. */
     public long revision() {
         return revision;
     }
 
-    /** The instances to call, in the order of their ids. */
+    /** Returns the instances that should receive requests, sorted by id. */
     public List<Instance> healthy() {
         return healthy;
     }
 
-    /** Every instance that the query selects, in whatever status, in the order of their ids. */
+    /** Returns all instances that match the query, in any status, sorted by id. */
     public List<Instance> all() {
         return all;
     }
 
-    /** Why there is no healthy instance, when there is none and that is known. */
+    /** Returns the reason why no instance is healthy, or empty if one is healthy or the reason is unknown. */
     public Optional<EmptyReason> whyNoneHealthy() {
         return Optional.ofNullable(noneHealthy);
     }
 
-    /** With {@link Source#CACHE}, and with {@link Source#KEPT} after it: when it was saved, by this machine's wall clock. */
+    /**
+     * Returns when the cache file was written, by the local wall clock. Present only for {@link Source#CACHE}, and for a
+     * {@link Source#KEPT} snapshot derived from one.
+     */
     public Optional<Instant> savedAt() {
         return Optional.ofNullable(savedAt);
     }
 
-    /** As logs show it. */
+    /** Returns a summary for logs, with instance counts instead of the instances. */
     @Override
     public String toString() {
         return "ServiceSnapshot[source=" + source + ", revision=" + revision + ", healthy=" + healthy.size() + ", all="
                 + all.size() + ", whyNoneHealthy=" + noneHealthy + ']';
     }
 
-    /** As the registry answers it; see {@code Discovery.whyEmpty} of the node. */
+    /** Computes the reason for having no healthy instance in the same way as {@code Discovery.whyEmpty} on the server. */
     private static @Nullable EmptyReason whyNoneHealthy(List<Instance> all, EmptyReason whyNone) {
         if (all.isEmpty()) {
             return whyNone;

@@ -5,14 +5,14 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * One service and how its instances are.
+ * The instance counts of one service.
  *
- * @param service the service
- * @param counts the number of instances by status; statuses without instances are left out
+ * @param service the name of the service
+ * @param counts the number of instances per status; statuses without instances are omitted
  * @param total the number of instances
- * @param healthy the number of healthy ones: status UP or WARN
- * @param held true while the storm governor holds the service
- * @param modifiedRevision the revision at which any of its instances last changed
+ * @param healthy the number of instances with status UP or WARN
+ * @param held true while the service is in self-preservation
+ * @param modifiedRevision the revision of the last change to any instance of the service
  */
 public record ServiceSummary(
         String service,

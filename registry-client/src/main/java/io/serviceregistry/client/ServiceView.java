@@ -8,15 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * A live view of one service: what {@link RegistryClient#discover} would answer, kept up to date, and there to be read without a
- * call.
+ * A local copy of the instances of one service that a watch keeps up to date. It provides the result of {@link RegistryClient#discover}
+ * without a remote call.
  *
- * <p>While no node can be reached it serves what it knows, and says how old that is. Before it has heard of the registry for the
- * first time it has what an earlier process saved, or fixed addresses, when the query names them; {@link
- * ServiceSnapshot#source} tells. It is never emptied by silence: an instance goes when the registry says that it went, or
- * when a registry that has lost its data has not heard of it again within its TTL.
+ * <p>While no node is reachable, the view serves the last known instances, and {@link #age} reports their staleness. Until the first sync
+ * it serves the cache file or the fallback addresses, if the query has any; see {@link ServiceSnapshot#source}.
  *
- * <p>Thread-safe. Nothing but {@link #awaitSynced} blocks.
+ * <p>An outage never empties the view. An instance is dropped only if the registry reports its removal, or if the registry has lost its
+ * data and the instance does not re-register within its TTL.
+ *
+ * <p>This class is thread-safe. Only {@link #awaitSynced} blocks.
  */
 public final class ServiceView implements AutoCloseable {
 
@@ -28,41 +29,41 @@ public final class ServiceView implements AutoCloseable {
         this.runtime = runtime;
     }
 
-    /** What it asks for. */
+    /** Returns the query of this view. */
     public ViewQuery query() {
         return kept.query();
     }
 
-    /** What it knows. The same object until something changes. */
+    /** Returns the current snapshot of the service. The same object is returned until the view changes. */
     public ServiceSnapshot current() {
         return kept.current();
     }
 
-    /** Where its watch stands. */
+    /** Returns the connection state of the watch that updates this view. */
     public WatchState state() {
         return kept.watch().state();
     }
 
-    /** Whether a node tells it of every change. */
+    /** Returns true if this view is in sync and receives every change from a node. */
     public boolean isConnected() {
         return state() instanceof WatchState.Following;
     }
 
     /**
-     * How old what it knows may be: whatever was acknowledged earlier than so long ago, it reflects. Of what an earlier process
-     * saved: the time since then by this machine's wall clock. Empty with nothing known, and with fixed addresses.
+     * Returns the maximum staleness of this view, which reflects every write acknowledged longer ago than this. For data from the cache
+     * file, this is the wall-clock time since the file was written. Empty if the view has no data or only fallback addresses.
      */
     public Optional<Duration> age() {
         return kept.age();
     }
 
     /**
-     * Waits until it follows the registry. It goes on trying when the wait is over.
+     * Blocks until this view is in sync with the registry. The view keeps reconnecting after a timeout.
      *
-     * @return what it knows then
-     * @throws UnavailableException if the timeout passed first
-     * @throws RegistryException if the registry refused the query or the caller: as the registry said
-     * @throws IllegalStateException if it is closed
+     * @return the current snapshot
+     * @throws UnavailableException if the timeout elapses or the thread is interrupted
+     * @throws RegistryException if the registry rejects the query or denies access
+     * @throws IllegalStateException if this view is closed
      */
     public ServiceSnapshot awaitSynced(Duration timeout) {
         WatchWaiting.awaitFollowing(kept.watch(), timeout);
@@ -70,33 +71,36 @@ public final class ServiceView implements AutoCloseable {
     }
 
     /**
-     * Completes with what it knows once it follows the registry for the first time, on a thread of the client's that may block;
-     * fails with a {@link RegistryException} when the registry refuses the query or the caller, and with {@link IllegalStateException} when it
-     * is closed before. Cancelling it ends nothing.
+     * Returns a future that completes with the current snapshot after the first sync, on a client thread that may block. It fails with a
+     * {@link RegistryException} if the registry rejects the query or denies access, and with {@link IllegalStateException} if the view is
+     * closed first. Cancelling the future does not close the view.
      */
     public CompletableFuture<ServiceSnapshot> synced() {
         return kept.watch().synced().thenApplyAsync(unused -> current(), runtime.completions());
     }
 
     /**
-     * Tells a listener what is known, as a change from nothing, and then every change, without a gap. All listeners of a client
-     * share a thread: one that blocks delays the others, and no view.
+     * Adds a listener, which first receives the current snapshot as a change from {@link ServiceSnapshot#NONE}, and then every change
+     * without gaps. All listeners of a client share one thread, so a listener that blocks delays the others, but not the views.
      */
     public void addListener(ViewListener listener) {
         kept.listen(listener, null);
     }
 
-    /** The same, by way of an executor, which runs one task at a time, in order, unless the listener can do without. */
+    /**
+     * Adds a listener like {@link #addListener(ViewListener)}, whose callbacks run on the given executor. They are sequential and ordered
+     * only if the executor runs its tasks that way.
+     */
     public void addListener(ViewListener listener, Executor executor) {
         kept.listen(listener, executor);
     }
 
-    /** Tells a listener nothing more, but for what is on its way. */
+    /** Removes a listener. It may still receive notifications that are already queued. */
     public void removeListener(ViewListener listener) {
         kept.forget(listener);
     }
 
-    /** Ends it; what it knows stays readable. Any number of times. */
+    /** Stops updating this view. The last snapshot remains readable. Has no effect if the view is already closed. */
     @Override
     public void close() {
         var unused = runtime.end(kept);

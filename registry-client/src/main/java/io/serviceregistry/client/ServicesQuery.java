@@ -3,16 +3,16 @@ package io.serviceregistry.client;
 import java.util.Objects;
 
 /**
- * Asks for a page of the services of a namespace.
+ * A query for one page of the services in a namespace.
  *
- * @param namespace the namespace
- * @param pageSize the most services to answer with, 1 to 1,000
- * @param pageToken from the page before; empty for the first page
- * @param read how fresh the answer must be
+ * @param namespace the namespace to list
+ * @param pageSize the maximum number of services to return, 1 to 1,000
+ * @param pageToken the token from the previous page, or empty for the first page
+ * @param read the consistency of the read
  */
 public record ServicesQuery(String namespace, int pageSize, String pageToken, ReadOptions read) {
 
-    /** The page size when none is chosen. */
+    /** The default number of services per page. */
     public static final int DEFAULT_PAGE_SIZE = 100;
 
     public ServicesQuery {
@@ -24,22 +24,22 @@ public record ServicesQuery(String namespace, int pageSize, String pageToken, Re
         Objects.requireNonNull(read, "read");
     }
 
-    /** The first page of a namespace, linearizably. */
+    /** Returns a linearizable query for the first page of the services in a namespace. */
     public static ServicesQuery of(String namespace) {
         return new ServicesQuery(namespace, DEFAULT_PAGE_SIZE, "", ReadOptions.linearizable());
     }
 
-    /** With this page size instead. */
+    /** Returns a copy of this query with the given page size, 1 to 1,000. */
     public ServicesQuery withPageSize(int pageSize) {
         return new ServicesQuery(namespace, pageSize, pageToken, read);
     }
 
-    /** The page that this token asks for. */
+    /** Returns a copy of this query that requests the page with the given token. */
     public ServicesQuery withPageToken(String pageToken) {
         return new ServicesQuery(namespace, pageSize, pageToken, read);
     }
 
-    /** As fresh as this instead. */
+    /** Returns a copy of this query with the given read consistency. */
     public ServicesQuery withRead(ReadOptions read) {
         return new ServicesQuery(namespace, pageSize, pageToken, read);
     }

@@ -4,28 +4,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node's state compares with that of the other nodes. The leader compares all digests every few entries; far behind the
- * log, a node has not been compared, which is no agreement.
+ * A node's result in the consistency check, in which the leader compares the state digests of all nodes every few log entries. A node that
+ * lags far behind is not compared, so its state is not confirmed.
  *
- * @param comparedIndex the log index of the last comparison that the node knows of; 0 before the first
- * @param agreedIndex the last index compared at which its state was that of the majority; 0 when it never was
- * @param notCompared the nodes whose digest was missing at the last comparison, in the order of their ids
- * @param divergence how its state differs, while the node does not serve because of that; null in health
+ * @param comparedIndex the log index of the last comparison known to the node, or 0 before the first
+ * @param agreedIndex the last compared index at which the node matched the majority, or 0 if it never did
+ * @param notCompared the sorted ids of the nodes whose digest was missing in the last comparison
+ * @param divergence the details if the node has diverged and therefore stopped serving, or null otherwise
  */
 public record StateAgreement(
         long comparedIndex,
         long agreedIndex,
         List<String> notCompared,
         @Nullable Divergence divergence) {
-    /** Nothing was compared yet. */
+    /** The result before the first consistency check. */
     public static final StateAgreement NONE = new StateAgreement(0, 0, List.of(), null);
 
     /**
-     * A state that differs.
+     * The details of a node state that has diverged from the majority.
      *
-     * @param logIndex the log index at which it was found to differ
-     * @param digest what the node reported there; empty when it is not known any more
-     * @param majorityDigest what the majority has there; empty when no digest has a majority, or it is not known any more
+     * @param logIndex the log index at which the divergence was detected
+     * @param digest the node's state digest at that index, or empty if it is no longer known
+     * @param majorityDigest the majority's digest at that index, or empty if there was no majority or it is no longer known
      */
     public record Divergence(long logIndex, String digest, String majorityDigest) {}
 

@@ -3,13 +3,14 @@ package io.serviceregistry.client;
 import java.util.Objects;
 
 /**
- * An operator's word on an instance, a service or a zone. It survives registrations, only ever lowers the status, and never hides a lapse.
+ * A status that an operator has imposed on an instance, a service or a zone, for example for maintenance. It survives re-registration, can
+ * only lower the effective status, and never hides an expired lease.
  *
- * @param scope what it is on
- * @param status the status to lower to: DRAINING, OUT_OF_SERVICE or DOWN
- * @param reason why, for people
- * @param owner who, for people
- * @param expiresAtMillis the registry time at which it ends by itself; 0 means it does not
+ * @param scope the instance, service or zone that is overridden
+ * @param status the imposed status: DRAINING, OUT_OF_SERVICE or DOWN
+ * @param reason a human-readable reason
+ * @param owner the person or team responsible for the override
+ * @param expiresAtMillis the registry time at which the override expires, or 0 if it never does
  */
 public record StatusOverride(
         OverrideScope scope, EffectiveStatus status, String reason, String owner, long expiresAtMillis) {

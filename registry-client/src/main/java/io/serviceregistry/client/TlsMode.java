@@ -1,15 +1,15 @@
 package io.serviceregistry.client;
 
-/** A node's {@code tls.mode}: the steps from plaintext to TLS. */
+/** The {@code tls.mode} setting of a node. The modes are the steps of a rolling migration from plaintext to TLS. */
 public enum TlsMode {
-    /** Takes and dials plaintext. */
+    /** The node accepts only plaintext, and connects to its peers in plaintext. */
     OFF,
-    /** Takes both, dials plaintext. */
+    /** The node accepts TLS and plaintext, and connects to its peers in plaintext. */
     ACCEPT,
-    /** Takes both, dials TLS. */
+    /** The node accepts TLS and plaintext, and connects to its peers with TLS. */
     PREFER,
-    /** Takes and dials TLS. */
+    /** The node accepts only TLS, and connects to its peers with TLS. */
     REQUIRED,
-    /** A mode newer than this library. */
+    /** A TLS mode added in a newer registry version than this client library supports. */
     UNRECOGNIZED
 }

@@ -7,7 +7,10 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/** A new token, {@code reg_NAME_SECRET}. A {@link GrantRequest}, or a line among a node's operators, makes it valid. Immutable. */
+/**
+ * A newly generated access token of the form {@code reg_NAME_SECRET}. It becomes valid through a {@link GrantRequest} or a line in a node's
+ * operators file. This class is immutable.
+ */
 public final class Token {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
     private static final int SECRET_BYTES = 32;
@@ -21,10 +24,14 @@ public final class Token {
         this.text = text;
     }
 
-    /** One with a random secret. The name is 1 to 64 of {@code [A-Za-z0-9._-]}. */
+    /**
+     * Generates a token with a random secret.
+     *
+     * @throws IllegalArgumentException unless {@code name} has 1 to 64 characters of {@code [A-Za-z0-9._-]}
+     */
     public static Token generate(String name) {
         if (!NAME.matcher(name).matches()) {
-            // Without the value: it may be a token in the wrong place.
+            // The message omits the value, which may be a secret token passed by mistake.
             throw new IllegalArgumentException("the token's name is wrong (expected: 1..64 of [A-Za-z0-9._-])");
         }
         byte[] secret = new byte[SECRET_BYTES];
@@ -32,17 +39,17 @@ public final class Token {
         return new Token(name, "reg_" + name + '_' + HexFormat.of().formatHex(secret));
     }
 
-    /** The secret that its holder sends. */
+    /** Returns the full secret text of this token, which clients send to authenticate. */
     public String text() {
         return text;
     }
 
-    /** Its holder, as grants name him. */
+    /** Returns the principal name of this token as used in grants, {@code token:NAME}. */
     public String who() {
         return "token:" + name;
     }
 
-    /** The SHA-256 of its text, in hexadecimal digits. */
+    /** Returns the SHA-256 hash of the token text, in hexadecimal. */
     public String hash() {
         try {
             return HexFormat.of()
@@ -52,12 +59,12 @@ public final class Token {
         }
     }
 
-    /** Its line in the file {@code auth.operators} of a node. */
+    /** Returns the line for a node's {@code auth.operators} file that makes this token an operator token. */
     public String operatorLine() {
         return name + ' ' + hash();
     }
 
-    /** Without the secret. */
+    /** Returns the principal name of this token, without the secret. */
     @Override
     public String toString() {
         return who();

@@ -2,11 +2,11 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The token is wrong, revoked or expired; or the call has none and needs one. */
+/** Thrown if the caller's token is invalid, revoked or expired, or if a required token is missing. */
 public final class UnauthenticatedException extends AccessRefusedException {
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public UnauthenticatedException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }

@@ -3,14 +3,14 @@ package io.serviceregistry.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The call could not be served before its deadline: no node, no leader, no majority, or too much to do. Nothing was
- * applied and the call may be made again; {@link #reason()} says what the last attempt met.
+ * Thrown if a call could not be served before its deadline, because no node, leader or quorum was available or the cluster was overloaded.
+ * The call was not applied and may be retried. {@link #reason()} returns the error of the last attempt.
  */
 public final class UnavailableException extends RegistryException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the library and for doubles in tests. */
+    /** Creates the exception. Public so that test doubles can throw it. */
     public UnavailableException(String message, ErrorDetails details, @Nullable Throwable cause) {
         super(message, details, cause);
     }

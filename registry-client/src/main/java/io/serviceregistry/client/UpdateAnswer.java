@@ -1,9 +1,9 @@
 package io.serviceregistry.client;
 
 /**
- * The answer to an update.
+ * The response to an update of an instance.
  *
- * @param header where and when
- * @param modifiedRevision the instance's modified revision now; an update that changes nothing leaves it as it was
+ * @param header the responding node and the revision of the response
+ * @param modifiedRevision the modified revision of the instance after the update, which is unchanged if the update had no effect
  */
 public record UpdateAnswer(AnswerHeader header, long modifiedRevision) {}

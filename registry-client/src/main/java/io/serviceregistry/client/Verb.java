@@ -1,15 +1,18 @@
 package io.serviceregistry.client;
 
-/** What a {@link Rule} allows. No verb includes another. */
+/** A kind of operation that an access control {@link Rule} allows. No verb implies another. */
 public enum Verb {
-    /** To read and watch a service. */
+    /** Allows reading and watching a service. */
     DISCOVER,
-    /** To register, renew, update and deregister its instances. */
+    /** Allows registering, renewing, updating and deregistering the instances of a service. */
     REGISTER,
-    /** Its overrides, holds and history; on a whole namespace also zones; on everything also members and leadership. */
+    /**
+     * Allows managing the status overrides and self-preservation of a service, and reading its history. On a whole namespace it also allows
+     * zone overrides, and on all namespaces membership changes and leadership transfer.
+     */
     OPERATE,
-    /** Grants and backups. On everything alone. */
+    /** Allows managing grants and taking backups. Applies only to the whole registry. */
     ADMIN,
-    /** A verb that this library is too old to know. */
+    /** A verb added in a newer registry version than this client library supports. */
     UNRECOGNIZED
 }

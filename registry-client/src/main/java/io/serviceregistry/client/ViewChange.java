@@ -4,13 +4,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * How a {@link ServiceView} went from one snapshot to the next.
+ * The transition of a {@link ServiceView} from one snapshot to the next.
  *
- * @param previous what was known before
- * @param current what is known now
- * @param events what became of which instance. A list of the instances of {@code previous} becomes that of {@code current} by
- *     them. None, when it is only the source or the revision that changed. Where the registry told the whole instead of the
- *     changes, they are the difference, and the reason why one left is {@link ChangeReason#UNTOLD}
+ * @param previous the snapshot before the change
+ * @param current the snapshot after the change
+ * @param events the changes that turn the instances of {@code previous} into those of {@code current}; empty if only the source or the
+ *     revision changed. After a full resync they are the computed difference, and removals have the reason {@link ChangeReason#UNTOLD}
  */
 public record ViewChange(ServiceSnapshot previous, ServiceSnapshot current, List<InstanceEvent> events) {
 

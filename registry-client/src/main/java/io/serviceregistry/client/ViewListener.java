@@ -1,11 +1,11 @@
 package io.serviceregistry.client;
 
-/** Hears what becomes of a {@link ServiceView}, one call at a time, in order. What it throws is logged. */
+/** A listener for the changes of a {@link ServiceView}. Callbacks run one at a time and in order. Exceptions that they throw are logged. */
 public interface ViewListener {
 
-    /** The view has another snapshot. */
+    /** Called when the view has a new snapshot. */
     default void changed(ViewChange change) {}
 
-    /** The view has found or lost the registry. */
+    /** Called when the connection state of the view has changed. */
     default void stateChanged(WatchState previous, WatchState current) {}
 }

@@ -6,16 +6,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for a live view of one service. Start with {@link #of} and add what differs; every {@code with} method returns a new
- * query.
+ * An immutable query for a {@link ServiceView}. Start with {@link #of} and change the defaults with the {@code with} methods.
  *
- * @param namespace the namespace
- * @param service the service
- * @param selector which of its instances, by tags, zone and metadata: terms such as {@code version=2}, {@code zone in (a,b)},
- *     {@code !canary}, all of which must hold; empty means all
- * @param cacheDirectory where to save what is known, so that the next process has something to begin with while the registry
- *     cannot be reached; null means nowhere
- * @param fallback addresses to use while nothing is known, with scheme, host and port, such as {@code http://10.0.0.7:8080}
+ * @param namespace the namespace of the service
+ * @param service the name of the service
+ * @param selector a selector on tags, zone and metadata, or empty to match all instances. Every term must match, such as {@code version=2},
+ *     {@code zone in (a,b)} or {@code !canary}
+ * @param cacheDirectory the directory in which the view saves its instances, so that a later process can start while the registry is
+ *     unreachable; null disables the cache
+ * @param fallback the URIs to use while the view has no other data, such as {@code http://10.0.0.7:8080}
  */
 public record ViewQuery(
         String namespace,
@@ -34,27 +33,27 @@ public record ViewQuery(
         fallback = List.copyOf(fallback);
     }
 
-    /** All instances of a service of the default namespace, with nothing to fall back on. */
+    /** Returns a query for all instances of a service in the default namespace, without a cache or fallback addresses. */
     public static ViewQuery of(String service) {
         return new ViewQuery(InstanceKey.DEFAULT_NAMESPACE, service, "", null, List.of());
     }
 
-    /** In this namespace instead. */
+    /** Returns a copy of this query for the given namespace. */
     public ViewQuery inNamespace(String namespace) {
         return new ViewQuery(namespace, service, selector, cacheDirectory, fallback);
     }
 
-    /** With this selector instead. */
+    /** Returns a copy of this query with the given selector on tags, zone and metadata. */
     public ViewQuery withSelector(String selector) {
         return new ViewQuery(namespace, service, selector, cacheDirectory, fallback);
     }
 
-    /** Saved in this directory, which is made when needed. */
+    /** Returns a copy of this query that caches the view in the given directory, which is created if necessary. */
     public ViewQuery withCache(Path cacheDirectory) {
         return new ViewQuery(namespace, service, selector, cacheDirectory, fallback);
     }
 
-    /** With these addresses to begin with. */
+    /** Returns a copy of this query with the URIs to use if there is no cache file and the registry has not been reached yet. */
     public ViewQuery withFallback(String... uris) {
         return new ViewQuery(namespace, service, selector, cacheDirectory, List.of(uris));
     }

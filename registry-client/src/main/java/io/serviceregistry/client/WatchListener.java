@@ -1,27 +1,27 @@
 package io.serviceregistry.client;
 
 /**
- * Hears what an {@link InstanceWatch} sees. Called on one thread of the client, one call at a time, in order; a listener that
- * blocks delays later calls to listeners and nothing else. What it throws is logged.
+ * A listener for the events of an {@link InstanceWatch}. Callbacks run one at a time and in order, on a thread that all listeners of the
+ * client share. A callback that blocks delays other callbacks, but not the watch. Exceptions that it throws are logged.
  */
 public interface WatchListener {
 
     /**
-     * All that matches was told anew: at the beginning, and when changes do not lead from what was known to what is.
+     * Called when the watch has received the full set of matching instances: at the start, and whenever it cannot resume incrementally.
      *
-     * @param previous what was known before
-     * @param current what is known now
+     * @param previous the instances before the sync
+     * @param current the instances after the sync
      */
     default void synced(WatchedInstances previous, WatchedInstances current) {}
 
     /**
-     * Something changed.
+     * Called when the watch has received incremental changes.
      *
-     * @param changes what
-     * @param current what is known now
+     * @param changes the changes since the previous revision
+     * @param current the matching instances after the changes
      */
     default void changed(InstanceChanges changes, WatchedInstances current) {}
 
-    /** The state of the watch changed. */
+    /** Called when the connection state of the watch has changed. */
     default void stateChanged(WatchState previous, WatchState current) {}
 }

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Asks to be told of instances and of every change of them.
+ * An immutable query that selects the instances to watch.
  *
- * @param namespace the namespace
- * @param services the services, at most 100; none means all of the namespace
- * @param filter which of their instances; one that ceases to match has left
- * @param selector which of these, by tags, zone and metadata: terms such as {@code version=2}, {@code zone in (a,b)},
- *     {@code !canary}, all of which must hold; empty means all
- * @param read how fresh the state must be that the watch begins with
+ * @param namespace the namespace to watch
+ * @param services the services to watch, at most 100, or empty for the whole namespace
+ * @param filter the statuses to include; an instance that stops matching is reported as {@code LEFT}
+ * @param selector a selector on tags, zone and metadata, or empty to match all instances. Every term must match, such as {@code version=2},
+ *     {@code zone in (a,b)} or {@code !canary}
+ * @param read the read consistency of the initial state
  */
 public record WatchQuery(
         String namespace, List<String> services, InstanceFilter filter, String selector, ReadOptions read) {
@@ -24,7 +24,10 @@ public record WatchQuery(
         Objects.requireNonNull(read, "read");
     }
 
-    /** The healthy instances of services of the default namespace, or of all services there, from the newest state on. */
+    /**
+     * Returns a query for the healthy instances of the given services in the default namespace, or of all its services if none is given.
+     * The watch starts from the latest state.
+     */
     public static WatchQuery of(String... services) {
         return new WatchQuery(
                 InstanceKey.DEFAULT_NAMESPACE,
@@ -34,22 +37,22 @@ public record WatchQuery(
                 ReadOptions.linearizable());
     }
 
-    /** In this namespace instead. */
+    /** Returns a copy of this query for the given namespace. */
     public WatchQuery inNamespace(String namespace) {
         return new WatchQuery(namespace, services, filter, selector, read);
     }
 
-    /** With this filter instead. */
+    /** Returns a copy of this query with the given status filter. */
     public WatchQuery withFilter(InstanceFilter filter) {
         return new WatchQuery(namespace, services, filter, selector, read);
     }
 
-    /** With this selector instead. */
+    /** Returns a copy of this query with the given selector on tags, zone and metadata. */
     public WatchQuery withSelector(String selector) {
         return new WatchQuery(namespace, services, filter, selector, read);
     }
 
-    /** As fresh as this at the beginning instead. */
+    /** Returns a copy of this query with the given read consistency for the initial state. */
     public WatchQuery withRead(ReadOptions read) {
         return new WatchQuery(namespace, services, filter, selector, read);
     }

@@ -4,19 +4,18 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where an {@link InstanceWatch} stands.
- *
- * <p>What it has seen stays there in every state: a watch that hears nobody serves what it knows.
- */
+/** The connection state of an {@link InstanceWatch} or a {@link ServiceView}. The last known instances remain readable in every state. */
 public sealed interface WatchState {
 
-    /** Whether the state never changes again. */
+    /** Returns true if the watch has stopped, so that its state never changes again. */
     default boolean isFinal() {
         return false;
     }
 
-    /** Why the registry refused the caller at the last attempt. The watch is Connecting then, and tries on, every 10 s at least. */
+    /**
+     * Returns the access error if the registry denied the last connection attempt, or empty otherwise. After a denial the watch is
+     * {@code Connecting} and retries at least every 10 s.
+     */
     default Optional<AccessRefusedException> refusal() {
         return this instanceof Connecting connecting && connecting.cause() instanceof AccessRefusedException refusal
                 ? Optional.of(refusal)
@@ -24,24 +23,24 @@ public sealed interface WatchState {
     }
 
     /**
-     * No node tells it anything, or not enough yet; trying, for as long as it takes.
+     * The watch is disconnected or not yet in sync, and retries indefinitely.
      *
-     * @param since when it lost its node, or was begun, by this machine's wall clock, for people
-     * @param cause why the last attempt ended; null before the first end
+     * @param since when the watch started or lost its connection, by the local wall clock; for display only
+     * @param cause the failure of the last attempt, or null if no attempt has failed yet
      */
     record Connecting(Instant since, @Nullable RegistryException cause) implements WatchState {}
 
     /**
-     * It has a state, and hears of every change.
+     * The watch is in sync and receives every change.
      *
-     * @param node the address of the node that tells it
+     * @param node the address of the node that serves the watch
      */
     record Following(String node) implements WatchState {}
 
     /**
-     * The registry refuses the query for good.
+     * The registry has permanently rejected the query of the watch.
      *
-     * @param cause what the registry said
+     * @param cause the error that the registry returned
      */
     record Rejected(RegistryException cause) implements WatchState {
         @Override
@@ -50,7 +49,7 @@ public sealed interface WatchState {
         }
     }
 
-    /** Closed by its owner. */
+    /** The application has closed the watch. */
     record Closed() implements WatchState {
         @Override
         public boolean isFinal() {

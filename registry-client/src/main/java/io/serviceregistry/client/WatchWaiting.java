@@ -3,18 +3,12 @@ package io.serviceregistry.client;
 import io.serviceregistry.client.internal.watch.KeptWatch;
 import java.time.Duration;
 
-/** Waits for watches. */
+/** Implements the blocking wait until a watch or view is in sync with the registry. */
 final class WatchWaiting {
 
     private WatchWaiting() {}
 
-    /**
-     * Waits until the watch follows. It goes on trying when the wait is over.
-     *
-     * @throws UnavailableException if the timeout passed first
-     * @throws RegistryException if the registry refused the query or the caller: as the registry said
-     * @throws IllegalStateException if it is closed
-     */
+    /** Blocks until the watch is in sync, with the exceptions of {@link InstanceWatch#awaitSynced}. */
     static void awaitFollowing(KeptWatch watch, Duration timeout) {
         WatchState state;
         try {

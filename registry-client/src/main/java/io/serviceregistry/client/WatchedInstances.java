@@ -8,31 +8,31 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All that matches a watch in the state of one revision. Immutable.
+ * An immutable snapshot of all instances that match a watch at one revision.
  *
- * @param revision the revision
- * @param instances the instances by their keys, in the order of the keys
+ * @param revision the revision of the registry state
+ * @param instances the matching instances, sorted by key
  */
 public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> instances) {
 
-    /** Nothing, because nothing was heard yet. */
+    /** The empty snapshot of a watch that has not synced yet. */
     public static final WatchedInstances NONE = new WatchedInstances(0, Collections.emptySortedMap());
 
     public WatchedInstances {
         instances = Collections.unmodifiableSortedMap(instances);
     }
 
-    /** A copy of these instances. */
+    /** Returns a snapshot that contains a copy of the given instances. */
     public static WatchedInstances copyOf(long revision, Map<InstanceKey, Instance> instances) {
         return new WatchedInstances(revision, new TreeMap<>(instances));
     }
 
-    /** The instances of all services, in the order of services and ids. */
+    /** Returns the instances of all watched services, sorted by service and instance id. */
     public List<Instance> all() {
         return List.copyOf(instances.values());
     }
 
-    /** An instance, if it matches. */
+    /** Returns the instance with the given key, or empty if it is not among the matching instances. */
     public Optional<Instance> find(InstanceKey key) {
         return Optional.ofNullable(instances.get(key));
     }

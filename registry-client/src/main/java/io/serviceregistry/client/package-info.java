@@ -1,8 +1,8 @@
 /**
- * The library that applications embed: registering and staying registered, finding instances, steering the cluster.
+ * The Java client of the service registry: registration with automatic lease renewal, service discovery and cluster administration.
  *
- * <p>{@link io.serviceregistry.client.RegistryClient} is the way in. Everything here is immutable or thread-safe;
- * nothing here mentions a type of the wire.
+ * <p>{@link io.serviceregistry.client.RegistryClient} is the entry point. All types are immutable or thread-safe unless documented
+ * otherwise, and none exposes gRPC or protobuf types.
  */
 @NullMarked
 package io.serviceregistry.client;

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the client library may see, and what it may show. */
+/** Enforces the allowed dependencies of the client library, and that its public API exposes no internal types. */
 @AnalyzeClasses(packages = "io.serviceregistry.client", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 

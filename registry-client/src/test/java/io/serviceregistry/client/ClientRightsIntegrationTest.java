@@ -28,10 +28,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client and a node that looks at tokens, on a real socket. */
+/** Tests the client against a scripted node that verifies tokens, over a real socket. */
 @Timeout(180)
 class ClientRightsIntegrationTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(4); // a refusal that waited for it would fail its test
+    // exceeds the test timeout, so denials must fail fast
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final ServiceQuery PAYMENTS = ServiceQuery.of("payments");
     private static final InstanceSpec P1 = InstanceSpec.of("payments", "p1", "http://10.0.0.7:8080")
             .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(1)));
@@ -43,7 +44,7 @@ class ClientRightsIntegrationTest {
     private final RegistryClient client = builder().token(() -> token).build();
     private final List<AccessRefusedException> refusals = new CopyOnWriteArrayList<>();
 
-    /** How a node says no to a renewal. */
+    /** The ways in which a node can deny a renewal. */
     enum Denial {
         END_OF_STREAM,
         WHOLE_REQUEST,

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client and nodes on real sockets, which agree about TLS or do not. */
+/** Tests the client against nodes with matching and mismatching TLS settings, over real sockets. */
 @Timeout(180)
 class ClientTlsIntegrationTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -262,7 +262,7 @@ class ClientTlsIntegrationTest {
         return opened(new ScriptedNode("n1", server -> server.sslContext(tls)));
     }
 
-    /** Retires each connection after a second. */
+    /** Starts a TLS node that retires each connection after one second. */
     private ScriptedNode agingNode(UnaryOperator<NettyServerBuilder> settings) throws Exception {
         SslContext tls = ServerTls.of(ca.node("c", "n1"));
         return opened(new ScriptedNode(
@@ -273,7 +273,7 @@ class ClientTlsIntegrationTest {
         return opened(builder(nodes).tls(ClientTls.trusting(roots)).build());
     }
 
-    /** A refusal that waited for this deadline would fail its test. */
+    /** Returns a client builder whose deadline exceeds the test timeout, so that certificate errors must fail fast. */
     private static RegistryClient.Builder builder(ScriptedNode... nodes) {
         return RegistryClient.builder()
                 .addresses(Stream.of(nodes).map(ScriptedNode::address).toList())

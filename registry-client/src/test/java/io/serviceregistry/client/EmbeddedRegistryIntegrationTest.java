@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an application's own tests rely on: a registry of one node, in the same JVM. */
+/** Tests the single-node, in-process registry that applications use in their own tests. */
 class EmbeddedRegistryIntegrationTest {
     private static final InstanceSpec SPEC = InstanceSpec.of("payments", "p1", "http://127.0.0.1:8001")
             .withLease(LeasePolicy.ofTtl(Duration.ofMinutes(5)));
@@ -117,7 +117,7 @@ class EmbeddedRegistryIntegrationTest {
         assertThat(directory).doesNotExist();
     }
 
-    /** Among those of other processes: the one that says where this registry is. */
+    /** Finds the temporary data directory of this registry by its port, among those of other processes. */
     private static Path directoryOf(EmbeddedRegistry registry) throws IOException {
         String port = registry.address().replaceAll(".*:", "");
         try (Stream<Path> all = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
@@ -132,7 +132,7 @@ class EmbeddedRegistryIntegrationTest {
         try {
             return Files.readString(directory.resolve("addresses.properties")).contains("\\:" + port + "\n");
         } catch (IOException e) {
-            return false; // of a process that is making or deleting it
+            return false; // another process is creating or deleting this directory
         }
     }
 

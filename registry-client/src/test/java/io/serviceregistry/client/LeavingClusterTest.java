@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A program that keeps an instance registered and closes nothing, at each of its ends. */
+/** Tests whether a process that never closes its registration deregisters on SIGTERM, on normal exit and on SIGKILL. */
 class LeavingClusterTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -50,7 +50,7 @@ class LeavingClusterTest {
         return !node.received(DeregisterRequest.class).isEmpty();
     }
 
-    /** Returns once the instance is registered and renewed. */
+    /** Starts the child process, and returns once its instance has been registered and renewed. */
     private Process start() throws IOException {
         Process program = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElse("java"),
@@ -69,7 +69,7 @@ class LeavingClusterTest {
         return program;
     }
 
-    /** The program, whose main method returns when its standard input ends. */
+    /** A child process that keeps an instance registered until its standard input is closed. */
     static final class Program {
         public static void main(String[] args) throws IOException {
             RegistryClient client = RegistryClient.builder().addresses(args[0]).build();

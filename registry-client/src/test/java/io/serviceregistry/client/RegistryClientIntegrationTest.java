@@ -36,11 +36,11 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client over real sockets, against nodes that do what the test says. */
+/** Tests the client against scripted nodes over real sockets. */
 @Timeout(90)
 class RegistryClientIntegrationTest {
 
-    /** For a machine that has much else to do; nothing here takes longer than a few seconds by itself. */
+    /** A generous timeout for heavily loaded machines. No test needs more than a few seconds on its own. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -50,7 +50,7 @@ class RegistryClientIntegrationTest {
 
     @AfterEach
     void closeAll() throws Exception {
-        nodes.forEach(node -> node.script(node::obey)); // no client that closes is to wait in vain
+        nodes.forEach(node -> node.script(node::obey)); // so that closing clients get responses
         for (int i = open.size() - 1; i >= 0; i--) {
             open.get(i).close();
         }
@@ -152,7 +152,8 @@ class RegistryClientIntegrationTest {
                         assertThat(error.outcome()).isEqualTo(Outcome.NOT_APPLIED);
                         assertThat(error.isRetrySafe()).isTrue();
                     });
-            // A call to one node ends after a number of attempts, so no deadline cuts the last one short.
+            // A call to a specific node has a fixed number of attempts, so the deadline cannot cut off the last one and
+            // hide its error.
             assertThatThrownBy(() -> client(nobody).status(nobody))
                     .isInstanceOf(UnavailableException.class)
                     .hasMessageEndingWith(": Connection refused: nobody listens there");
@@ -179,7 +180,7 @@ class RegistryClientIntegrationTest {
                     .untilAsserted(() ->
                             assertThat(node.received(RegisterRequest.class)).isNotEmpty());
             node.stop();
-            // Ends the call before its deadline, and says nothing of the attempt before.
+            // This error fails the call before its deadline, but leaves the outcome of the earlier attempt unknown.
             node.script(request -> Status.PERMISSION_DENIED.asRuntimeException());
             node.restart();
             assertThat(answer)
@@ -341,7 +342,7 @@ class RegistryClientIntegrationTest {
                             .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(3)))))
                     .toList();
             registrations.forEach(registration -> registration.awaitRegistered(PATIENCE));
-            // How few messages it takes depends on when renewals are due: LeaseKeeperTest counts them.
+            // The exact number of batched messages depends on when renewals are due; LeaseKeeperTest checks it.
             await().atMost(PATIENCE).untilAsserted(() -> {
                 assertThat(registrations)
                         .allMatch(registration -> registration.counters().renewals() > 0);
@@ -396,7 +397,7 @@ class RegistryClientIntegrationTest {
             told.members(told, other);
             RegistryClient client = RegistryClient.builder()
                     .addresses(told.address())
-                    .callDeadline(Duration.ofSeconds(3)) // the last call takes all of it
+                    .callDeadline(Duration.ofSeconds(3)) // the last call runs until its deadline
                     .learnMembers(false)
                     .build();
             open.add(client);
@@ -435,7 +436,7 @@ class RegistryClientIntegrationTest {
             client.keepRegistered(spec).awaitRegistered(PATIENCE);
             node.hang();
             CompletableFuture<ServiceInstances> underway = client.async().discover(ServiceQuery.of("payments"));
-            client.close(); // and not in an hour
+            client.close(); // must not wait for the one-hour deadline
             assertThat(underway).isCompletedExceptionally();
         }
 
@@ -479,7 +480,7 @@ class RegistryClientIntegrationTest {
         }
     }
 
-    /** Here, so that all others go on meanwhile: a client asks for the members after up to ten seconds. */
+    /** At the top level so that it overlaps with the nested tests: the client takes up to ten seconds to refresh the members. */
     @Test
     @BesideOthers
     void outlivesTheReplacementOfEveryNodeThatTheClientWasTold() {
@@ -510,12 +511,12 @@ class RegistryClientIntegrationTest {
         return node;
     }
 
-    /** One that gives up no attempt, so that what nodes receive can be counted. */
+    /** Returns a client whose attempts do not time out, so that tests can count the requests that nodes receive. */
     private RegistryClient client(String... addresses) {
         return clientWithin(PATIENCE, addresses);
     }
 
-    /** One that leaves a node that hangs. */
+    /** Returns a client with a short attempt timeout, which fails over from a hung node. */
     private RegistryClient impatientClient(String... addresses) {
         return built(within(PATIENCE, addresses).attemptTimeout(Duration.ofSeconds(1)));
     }
@@ -542,14 +543,14 @@ class RegistryClientIntegrationTest {
         return Objects.requireNonNull(client.stats().calls().get(method)).retries();
     }
 
-    /** With a TTL of a second any renewal may be late, and the registration unreachable until the next is answered. */
+    /** Waits for the state Registered. With a TTL of one second, any late renewal makes the registration briefly Unreachable. */
     private static void awaitStateRegistered(Registration registration) {
         await().pollDelay(Duration.ZERO)
                 .atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(registration.state()).isInstanceOf(RegistrationState.Registered.class));
     }
 
-    /** Waits until calls reach a node: what was never sent is not indeterminate. */
+    /** Waits until the client has a connection, because a request that was never sent cannot be indeterminate. */
     private static RegistryClient connected(RegistryClient client) {
         await().atMost(PATIENCE)
                 .ignoreExceptions()

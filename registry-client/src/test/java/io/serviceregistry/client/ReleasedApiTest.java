@@ -7,7 +7,7 @@ import io.serviceregistry.node.testkit.ReleasedNames;
 import java.util.SortedSet;
 import org.junit.jupiter.api.Test;
 
-/** Applications that were written against a released client library compile and run with this one. */
+/** Verifies that applications written against a released client library still compile and run with the current one. */
 class ReleasedApiTest {
     private static final String FILE = "client-api.txt";
 

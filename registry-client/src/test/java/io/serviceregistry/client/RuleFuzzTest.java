@@ -7,7 +7,7 @@ import io.serviceregistry.node.testkit.Fuzz;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A rule is refused, or printed so that it is read as the same. */
+/** Verifies that any text is either rejected or parsed into an access rule that survives a print and parse round trip. */
 class RuleFuzzTest {
     @ParameterizedTest
     @ValueSource(strings = {"register, Discover:shop/pay*", "operate:payments", "admin"})

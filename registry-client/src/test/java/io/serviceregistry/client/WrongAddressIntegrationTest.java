@@ -19,17 +19,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Addresses at which somebody answers, but no node of the registry: its other ports, for a start. */
+/** Tests the client with addresses at which a server other than the registry's gRPC API responds, such as a node's other ports. */
 @Timeout(120)
 class WrongAddressIntegrationTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Each client begins with an address by chance. */
+    /** The number of clients per test. Each starts at a random address, so several are needed to hit the wrong one. */
     private static final int CLIENTS = 8;
 
     enum Stranger {
-        /** As a node's port for HTTP. */
+        /** An HTTP server with HTTP/2 support, like a node's HTTP port. */
         HTTP {
             @Override
             String start(List<AutoCloseable> open) {
@@ -42,7 +42,7 @@ class WrongAddressIntegrationTest {
                 return "127.0.0.1:" + server.activeLocalPort();
             }
         },
-        /** As a node's port for its peers. */
+        /** A gRPC server with other services, like a node's peer port. */
         OTHER_GRPC {
             @Override
             String start(List<AutoCloseable> open) {

@@ -9,18 +9,20 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 /** The application's Actuator health, in terms that are the same for Spring Boot 3 and 4. */
 interface ActuatorHealth {
 
-    /** Calls the health indicators. May block and throw. */
+    /** Invokes the health indicators. May block or throw. */
     Report check();
 
     /**
-     * The result of one check.
+     * The result of one Actuator health check.
      *
-     * @param httpCode the response code of the health endpoint for this status, which defines the meaning of a custom status
-     * @param components the status of each contributor
+     * @param httpCode the HTTP status code to which the health endpoint maps this status; it defines the meaning of a custom status
+     * @param components the status of each health contributor
      */
     record Report(String status, int httpCode, Map<String, String> components) {
 
-        /** Readiness is reported directly. The starter's own indicator reflects the registration, so it must not feed back into it. */
+        /**
+         * Health contributors to ignore. Readiness is reported separately, and the starter's own indicator would create a feedback loop.
+         */
         private static final Set<String> IGNORED = Set.of("readinessState", "serviceregistry");
 
         private static final int FIRST_HTTP_ERROR = 400;

@@ -48,7 +48,7 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
         this.context = context;
     }
 
-    /** A gRPC server has the same lifecycle phase as this bean, so after a restart only the event is certain to follow it. */
+    /** Registers on a context event, because a gRPC server has the same lifecycle phase as this bean and may restart after it. */
     @EventListener({ContextRefreshedEvent.class, ContextStartedEvent.class})
     void started(ApplicationContextEvent event) {
         if (event.getApplicationContext() == context) {
@@ -90,7 +90,9 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
         }
     }
 
-    /** In the default phase, so before the web server stops. A context that closes has drained already, and deregisters last. */
+    /**
+     * Drains and deregisters on a context stop, before the web server stops. A closing context has already drained, and deregisters last.
+     */
     @Override
     public void stop() {
         if (!context.isClosed()) {
@@ -100,7 +102,9 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
         }
     }
 
-    /** Runs after the web server has started again, perhaps at another port. A restore from a checkpoint publishes no event. */
+    /**
+     * Registers again after the web server has restarted, possibly on another port. Needed because a checkpoint restore publishes no event.
+     */
     @Override
     public void start() {
         if (stopped && !description.servers().isGrpcServerStopped()) {
@@ -113,7 +117,7 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
         return registered != null;
     }
 
-    /** Called by Spring 7, which pauses the contexts of tests. Their web servers keep running, and so does this bean. */
+    /** Returns false, so that Spring 7 keeps the application registered when it pauses a test context, whose web server keeps running. */
     public boolean isPauseable() {
         return false;
     }

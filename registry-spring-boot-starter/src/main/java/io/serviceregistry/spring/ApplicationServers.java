@@ -19,18 +19,18 @@ import org.springframework.util.ClassUtils;
 final class ApplicationServers implements SmartApplicationListener {
 
     /**
-     * The events of Spring gRPC, of net.devh's starter and of LogNet's starter have {@code getServer()}. Other libraries and applications
-     * use the same names for events whose source is the server, or that have no server at all.
+     * The simple class names of gRPC server start events. Those of Spring gRPC, net.devh's starter and LogNet's starter have
+     * {@code getServer()}. Other libraries use the same names for events whose source is the server, or that have no server at all.
      */
     private static final Set<String> GRPC_EVENTS = Set.of("GrpcServerStartedEvent", "GRpcServerInitializedEvent");
 
     private static final String SERVLET_CONTEXT = "servletContext";
 
     /**
-     * A listening port.
+     * The port, scheme and address on which a server of the application listens.
      *
-     * @param scheme null if Spring Boot's {@code server.ssl} properties decide
-     * @param address null if Spring Boot's {@code server.address} decides
+     * @param scheme the scheme, or null to derive it from Spring Boot's {@code server.ssl} properties
+     * @param address the bound address, or null to use Spring Boot's {@code server.address}
      */
     record Listener(
             int port, @Nullable String scheme, @Nullable InetAddress address) {}
@@ -65,8 +65,8 @@ final class ApplicationServers implements SmartApplicationListener {
         if (!context.containsBean(SERVLET_CONTEXT)) {
             return Optional.empty();
         }
-        // A servlet container ignores server.port, which is often left over from development, so the connector is
-        // first.
+        // Prefer Tomcat's connector: a servlet container ignores server.port, which is often left over from
+        // development.
         return TomcatConnectors.find(ManagementFactory.getPlatformMBeanServer()).or(() -> findPort("server.port"));
     }
 
@@ -99,7 +99,7 @@ final class ApplicationServers implements SmartApplicationListener {
                         .matches("org\\.springframework\\.(.*\\.)?mock\\..*");
     }
 
-    /** Spring Boot sets this property when its web server has started. */
+    /** Returns true if an embedded web server has started, in which case Spring Boot sets {@code local.server.port}. */
     private boolean isEmbedded() {
         return context.getEnvironment().containsProperty("local.server.port");
     }
@@ -109,7 +109,7 @@ final class ApplicationServers implements SmartApplicationListener {
         return port > 0 ? Optional.of(new Listener(port, null, null)) : Optional.empty();
     }
 
-    /** In-process servers and Unix domain sockets have no port. */
+    /** Returns the TCP addresses of a gRPC server. Skips in-process servers and Unix domain sockets, which have no port. */
     private static Stream<InetSocketAddress> sockets(Server server) {
         try {
             return server.getListenSockets().stream()

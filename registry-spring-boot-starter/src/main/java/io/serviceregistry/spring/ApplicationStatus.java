@@ -10,13 +10,13 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * Passes the application's readiness and shutdown on to its registrations. The events are the same in all versions of Spring Boot.
+ * Reports the application's readiness and shutdown to the registry, using events that are the same in all Spring Boot versions.
  *
  * <pre>
  * not ready yet                             STARTING
- * ready for traffic                         UP, or what Actuator health reports
+ * ready for traffic                         UP, or the Actuator health status
  * refusing traffic                          OUT_OF_SERVICE
- * context starts to close                   DRAINING; calls are served until callers have learned of it
+ * context starts to close                   DRAINING; calls are still served until callers have seen the status
  *   servers stop, in-flight calls finish    (Spring Boot's graceful shutdown)
  * beans are destroyed                       deregistered
  * </pre>
@@ -28,7 +28,9 @@ final class ApplicationStatus {
     private final ConfigurableApplicationContext context;
     private final AtomicBoolean wasReady = new AtomicBoolean();
 
-    /** @param startHealthChecks returns after the first check, so that an unhealthy application is never UP */
+    /**
+     * @param startHealthChecks starts the health checks and returns after the first, so that an unhealthy application is never UP
+     */
     ApplicationStatus(Registrations registrations, Runnable startHealthChecks, ConfigurableApplicationContext context) {
         this.registrations = registrations;
         this.startHealthChecks = startHealthChecks;
@@ -36,13 +38,15 @@ final class ApplicationStatus {
     }
 
     /**
-     * Runs before all other listeners, so that the readiness probe succeeds only when callers can find the instance: a rolling
-     * restart then stops the next one. Only the first change waits for the registry, because an event loop may publish later ones.
+     * Reports a readiness change. Runs before all other listeners, so that the readiness probe succeeds, and a rolling restart proceeds,
+     * only once callers can discover the instance. Only the first change waits for the registry, because an event loop may publish later
+     * ones.
      */
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void report(AvailabilityChangeEvent<ReadinessState> event) {
-        // The context of a management port refuses traffic when it is closed, which is after the drain.
+        // Ignore the REFUSING_TRAFFIC event that a separate management context publishes when it closes, after the
+        // drain.
         if (context.isClosed()) {
             return;
         }
@@ -56,7 +60,7 @@ final class ApplicationStatus {
         }
     }
 
-    /** Runs before all other listeners, which may stop what calls need, such as executors. */
+    /** Drains the application on shutdown. Runs before all other listeners, which may stop resources that calls need, such as executors. */
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void closing(ContextClosedEvent event) {

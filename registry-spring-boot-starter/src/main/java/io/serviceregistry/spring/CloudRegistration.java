@@ -4,7 +4,7 @@ import java.net.URI;
 import java.util.Map;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
-/** The application's own instance, as Spring Cloud sees it. A random port is known once the server has started. */
+/** The Spring Cloud {@link Registration} of the application's own instance. A random port is available once the server has started. */
 final class CloudRegistration implements Registration {
 
     private final SelfDescription description;
@@ -52,7 +52,7 @@ final class CloudRegistration implements Registration {
         return URI.create(getScheme() + "://" + getHost() + ':' + getPort());
     }
 
-    /** Changes take effect with the next registration. */
+    /** Returns the mutable metadata of the instance. Changes take effect at the next registration. */
     @Override
     public Map<String, String> getMetadata() {
         return description.metadata();

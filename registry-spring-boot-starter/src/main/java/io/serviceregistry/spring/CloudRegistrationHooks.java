@@ -11,8 +11,8 @@ import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Publishes the events and calls the callbacks of Spring Cloud's automatic registration, in its order. Its abstract base class is not
- * used, because it starts only with an embedded web server and differs between Spring Boot 3 and 4.
+ * Publishes the events and invokes the callbacks of Spring Cloud's auto-registration, in Spring Cloud's order. Does not extend Spring
+ * Cloud's abstract base class, which starts only with an embedded web server and differs between Spring Boot 3 and 4.
  */
 record CloudRegistrationHooks(
         Registration registration,

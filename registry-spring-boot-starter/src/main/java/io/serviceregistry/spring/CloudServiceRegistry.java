@@ -46,7 +46,7 @@ final class CloudServiceRegistry implements ServiceRegistry<Registration> {
     @Override
     public void setStatus(Registration registration, String status) {
         ReportedStatus manual = switch (status.strip().toUpperCase(Locale.ROOT)) {
-            case "UP", "CANCEL_OVERRIDE" -> ReportedStatus.UP; // the second is Eureka's
+            case "UP", "CANCEL_OVERRIDE" -> ReportedStatus.UP; // the latter is Eureka's name
             case "DOWN" -> ReportedStatus.DOWN;
             case "OUT_OF_SERVICE" -> ReportedStatus.OUT_OF_SERVICE;
             case "STARTING" -> ReportedStatus.STARTING;
@@ -58,7 +58,7 @@ final class CloudServiceRegistry implements ServiceRegistry<Registration> {
         registrations.setStatus(key(registration), manual);
     }
 
-    /** Returns the name of the status that callers see, which includes an operator's override; UNKNOWN if it is not registered. */
+    /** Returns the effective status of the instance, including any status override, or UNKNOWN if the instance is not registered. */
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring Cloud's signature
     public <T> T getStatus(Registration registration) {
@@ -73,7 +73,7 @@ final class CloudServiceRegistry implements ServiceRegistry<Registration> {
         try {
             return client.getInstance(spec.key()).instance().status().name();
         } catch (RegistryException e) {
-            return spec.status().name(); // the application may have the permission to register only
+            return spec.status().name(); // the application may lack the permission to read
         }
     }
 

@@ -19,17 +19,19 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the Config Server for the Config client ({@code spring.cloud.config.discovery.enabled}).
+ * Finds the Config Server in the registry for the Spring Cloud Config client ({@code spring.cloud.config.discovery.enabled}).
  *
- * <p>The first lookups precede the application context, so each uses a client of its own. Later ones, which follow every heartbeat,
- * use the application's live views.
+ * <p>Lookups before the application context exists each use a temporary registry client. Later lookups, which follow every heartbeat event,
+ * use the application's service views.
  */
 final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEvent>, InvocationHandler {
 
     /** The Config client's extension point. It is implemented by a proxy, so the starter does not depend on the Config client. */
     static final String FUNCTION = "org.springframework.cloud.config.client.ConfigServerInstanceProvider$Function";
 
-    /** Longer than for a call to a service: the JVM is cold, and the application may fail to start without the result. */
+    /**
+     * The lookup timeout. Longer than for other services, because the JVM is cold and the application may fail to start without a result.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private volatile ServiceRegistryProperties properties;
@@ -50,7 +52,7 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
         return ClassUtils.resolveClassName(FUNCTION, null);
     }
 
-    /** Spring Boot loads configuration in phases. A later phase adds the properties of the active profiles. */
+    /** Binds the properties again. Spring Boot loads configuration in phases, and a later phase adds those of the active profiles. */
     void rebind(Binder binder, BindHandler decryption) {
         properties = bind(binder, decryption);
     }
@@ -72,7 +74,8 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
 
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
-        // The Config Server may have moved the application to another namespace than its own.
+        // Share the application's views only within the same namespace: the remote configuration may have changed the
+        // namespace.
         event.getApplicationContext().getBeanProvider(FollowedServices.class).stream()
                 .filter(services -> services.namespace().equals(properties.namespace()))
                 .forEach(services -> ofApplication = services);
@@ -88,7 +91,7 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
         }
     }
 
-    /** Leaves out the properties of the registration, whose placeholders may refer to values from the Config Server. */
+    /** Binds only the properties that a lookup needs. The others may have placeholders for values from the Config Server. */
     private static ServiceRegistryProperties bind(Binder binder, BindHandler decryption) {
         BindHandler lookupOnly = new AbstractBindHandler(new PropertyBindHandler(decryption)) {
             @Override

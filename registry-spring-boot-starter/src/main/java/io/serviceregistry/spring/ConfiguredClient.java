@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
-/** Makes the client that the properties describe, or names the property that is wrong. */
+/** Creates the registry client from the {@code serviceregistry} properties, and reports invalid settings by property name. */
 final class ConfiguredClient {
     private ConfiguredClient() {}
 
@@ -47,13 +47,14 @@ final class ConfiguredClient {
                         : tls.withCertificate(cert, Objects.requireNonNullElse(properties.key(), cert)));
     }
 
-    /** The client's messages begin with what they are about. */
+    /** Maps an error of the client builder to the responsible property, based on the prefix of its message. */
     private static RuntimeException blame(ServiceRegistryProperties properties, String message) {
         return switch (message.split(":", 2)[0]) {
             case "TLS roots" -> wrong("ca", properties.ca(), message);
             case "TLS certificate" -> wrong("cert", properties.cert(), message);
             case "TLS key" -> wrong("key", properties.key(), message);
-            // Not as a wrong value, which Spring Boot prints: it may be the token itself.
+            // Avoid InvalidConfigurationPropertyValueException: Spring Boot prints the value, which may be the token
+            // itself.
             case "token file" -> new IllegalArgumentException("serviceregistry.token-file is wrong; " + message);
             default -> wrong("addresses", properties.addresses(), message);
         };

@@ -15,7 +15,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** What Spring Cloud's load balancer, Gateway and Feign find others by. */
+/** Auto-configuration for the discovery clients through which Spring Cloud LoadBalancer, Gateway and Feign find services. */
 @AutoConfiguration(
         after = ServiceRegistryAutoConfiguration.class,
         beforeName = {
@@ -45,7 +45,9 @@ class DiscoveryAutoConfiguration {
     @ConditionalOnClass(LoadBalancerCacheManager.class)
     static class LoadBalancer {
 
-        /** Not in the way of the application's own cache manager. */
+        /**
+         * Disables the load balancer's cache. Not an autowire candidate, so that it does not conflict with the application's cache manager.
+         */
         @Bean(autowireCandidate = false)
         @ConditionalOnProperty(name = SpringCloudDefaults.CACHE, havingValue = "false")
         LoadBalancerCacheManager nothingToCache() {

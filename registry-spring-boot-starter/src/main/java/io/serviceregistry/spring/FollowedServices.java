@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * The services that the application calls, each followed by a live view from the first call on.
+ * Caches a live view of each service that the application calls, opened on the first lookup.
  *
- * <p>The first answer waits until the view is up to date, up to a timeout; all others come from memory. While the registry
- * is away they go on with what is known. When nothing is known, they fail and say so: an empty list would mean that there is nobody.
+ * <p>The first lookup waits until the view is in sync or a timeout elapses. Later ones are served from memory, even while the registry is
+ * unreachable. If a view has no data, the lookup fails, because an empty list would mean that the service has no instances.
  *
- * <p>Thread-safe. Nothing blocks but {@link #names}.
+ * <p>Thread-safe. Only {@link #names} blocks.
  */
 final class FollowedServices {
 
-    /** An application calls a few dozen; more are names that somebody makes up, as in the path of a gateway. */
+    /** The maximum number of views. An application calls a few dozen services; more are arbitrary names, such as from gateway paths. */
     private static final int MAX_FOLLOWED = 500;
 
     private final RegistryClient client;
@@ -41,7 +41,7 @@ final class FollowedServices {
     private final Map<String, Followed> byName = new LinkedHashMap<>(16, 0.75f, true); // guarded by itself
     private volatile List<String> names = List.of();
 
-    /** A view, and when it may be asked. */
+    /** A service view, and a future that completes when its first sync has finished, failed or timed out. */
     private record Followed(ServiceView view, CompletableFuture<?> begun) {}
 
     FollowedServices(RegistryClient client, ServiceRegistryProperties properties, Duration firstLookupTimeout) {
@@ -55,13 +55,13 @@ final class FollowedServices {
         return namespace;
     }
 
-    /** The healthy instances of a service. */
+    /** Returns the healthy instances of a service. The future fails if the view has no data. */
     CompletableFuture<List<ServiceInstance>> instances(String service) {
         Followed followed = follow(service);
         return followed.begun().thenApply(unused -> known(followed.view()));
     }
 
-    /** All services. As they were when the registry last answered, if it is away. */
+    /** Returns the names of all services in the namespace, or the last known names if the registry is unreachable. */
     List<String> names() {
         try {
             ServicesQuery query = ServicesQuery.of(namespace).withRead(ReadOptions.local());
@@ -89,7 +89,7 @@ final class FollowedServices {
     private Followed begin(String service) {
         ServiceView view = client.view(new ViewQuery(namespace, service, "", cacheDirectory, List.of()));
         CompletableFuture<?> begun = view.synced()
-                .handle((snapshot, failure) -> view) // a failure is told by each answer
+                .handle((snapshot, failure) -> view) // each lookup reports the failure
                 .completeOnTimeout(view, firstLookupTimeout.toMillis(), TimeUnit.MILLISECONDS);
         return new Followed(view, begun);
     }
@@ -103,7 +103,7 @@ final class FollowedServices {
         return toCall(snapshot);
     }
 
-    /** Spring's balancers know nothing of holds: they get whom the client's own would call. */
+    /** Returns the instances that the client's own balancer would call. Spring's load balancers are unaware of self-preservation. */
     static List<ServiceInstance> toCall(ServiceSnapshot snapshot) {
         return PanicRule.never().select(snapshot.healthy()).instances().stream()
                 .flatMap(instance -> FoundInstance.of(instance).stream())

@@ -10,11 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.springframework.cloud.client.ServiceInstance;
 
-/** An instance as Spring Cloud sees it. Its zone and weight are among the metadata, where the load balancer looks for them. */
+/**
+ * Adapts a registered instance to Spring Cloud's {@link ServiceInstance}. The zone and weight are added to the metadata, where Spring Cloud
+ * LoadBalancer expects them.
+ */
 record FoundInstance(String serviceId, String instanceId, EndpointUri address, Map<String, String> metadata)
         implements ServiceInstance {
 
-    /** At its first address for HTTP, or else its first; empty for one without any. */
+    /** Adapts an instance at its first HTTP endpoint, or else its first endpoint, ignoring "management". Returns empty if it has none. */
     static Optional<ServiceInstance> of(Instance instance) {
         List<EndpointUri> addresses = instance.spec().endpoints().stream()
                 .filter(endpoint -> !endpoint.name().equals("management"))
@@ -41,7 +44,7 @@ record FoundInstance(String serviceId, String instanceId, EndpointUri address, M
         return metadata;
     }
 
-    /** Adds the keys by which Spring Boot Admin finds the actuator, and net.devh's gRPC client finds the gRPC port. */
+    /** Adds the metadata keys through which Spring Boot Admin finds the actuator, and net.devh's gRPC client finds the gRPC port. */
     private static void describe(Endpoint endpoint, EndpointUri address, Map<String, String> metadata) {
         if (endpoint.name().equals("grpc")) {
             metadata.putIfAbsent("gRPC_port", String.valueOf(address.port()));
@@ -68,7 +71,7 @@ record FoundInstance(String serviceId, String instanceId, EndpointUri address, M
         return instanceId;
     }
 
-    /** With brackets if it is an IPv6 address: Spring makes addresses of it as it is. */
+    /** Returns the host, with brackets if it is an IPv6 address, because Spring inserts it into URIs unchanged. */
     @Override
     public String getHost() {
         return SelfDescription.bracketed(address.host());

@@ -29,13 +29,15 @@ final class HealthChecks implements DisposableBean {
     private final Duration interval;
     private final Duration timeout;
 
-    /** One thread runs the check, and the other waits for it. Neither starts before it is used. */
+    /** Two threads, started on demand: one runs the health check, and the other enforces its timeout. */
     private final ScheduledExecutorService threads = DaemonThreads.scheduler("serviceregistry-health-", 2);
 
     private @Nullable Future<ActuatorHealth.Report> running;
     private ReportedStatus last = ReportedStatus.UP;
 
-    /** @param needed returns false while nothing is registered; health indicators may be expensive */
+    /**
+     * @param needed returns false while no instance is registered, to skip health indicators that may be expensive
+     */
     HealthChecks(
             ActuatorHealth health,
             BooleanSupplier needed,
@@ -67,7 +69,7 @@ final class HealthChecks implements DisposableBean {
         }
     }
 
-    /** Returns after the first check. */
+    /** Runs the first health check synchronously, and schedules the following ones. */
     @SuppressWarnings("FutureReturnValueIgnored") // cancelled by the shutdown
     void start() {
         check();

@@ -20,7 +20,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The health indicator and the health checks for the actuator of Spring Boot 3. */
+/** Auto-configuration for the registry health indicator and the periodic health checks with Spring Boot 3 Actuator. */
 @AutoConfiguration(
         after = {ServiceRegistryAutoConfiguration.class, RegistrationAutoConfiguration.class},
         afterName = "org.springframework.boot.actuate.autoconfigure.health.HealthEndpointAutoConfiguration")

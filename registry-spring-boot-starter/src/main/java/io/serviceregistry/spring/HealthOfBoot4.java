@@ -20,7 +20,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The health indicator and the health checks for the actuator of Spring Boot 4. */
+/** Auto-configuration for the registry health indicator and the periodic health checks with Spring Boot 4 Actuator. */
 @AutoConfiguration(
         after = {ServiceRegistryAutoConfiguration.class, RegistrationAutoConfiguration.class},
         afterName = "org.springframework.boot.health.autoconfigure.actuate.endpoint.HealthEndpointAutoConfiguration")

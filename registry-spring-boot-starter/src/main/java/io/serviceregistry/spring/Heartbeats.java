@@ -25,7 +25,9 @@ final class Heartbeats implements SmartLifecycle {
     private final AtomicLong count = new AtomicLong();
     private volatile @Nullable ScheduledExecutorService thread;
 
-    /** @param interval zero disables the events */
+    /**
+     * @param interval the time between heartbeat events, or zero to disable them
+     */
     Heartbeats(ApplicationEventPublisher events, Duration interval) {
         this.events = events;
         this.interval = interval;

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
- * Rejects common mistakes in {@code serviceregistry.instance} by the name of the property, even if the registry is unreachable. The
- * registry checks the remaining rules, and its rejection stops the start too.
+ * Validates the {@code serviceregistry.instance} properties locally, so that common mistakes are reported by property name even if the
+ * registry is unreachable. The registry checks the remaining rules, and its rejection also fails the startup.
  */
 final class InstanceProperties {
     private static final Duration MIN_TTL = Duration.ofSeconds(1);
@@ -37,7 +37,8 @@ final class InstanceProperties {
                 "a host name or an IP address, without a scheme or a port");
         String scheme = self.scheme();
         require(scheme == null || scheme.matches("[A-Za-z][A-Za-z0-9.-]*"), "scheme", scheme, "a scheme such as https");
-        // Spring Boot leaves a placeholder as it is if it cannot resolve it. All replicas would then have the same id.
+        // Spring Boot keeps an unresolved placeholder as literal text, which would give all replicas the same instance
+        // id.
         String id = self.id();
         require(id == null || !id.contains("${"), "id", id, "an id whose placeholders are all resolved");
     }

@@ -3,5 +3,5 @@ package io.serviceregistry.spring;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 
-/** What the load balancer finds in place of its cache. */
+/** A no-op replacement for the instance cache of Spring Cloud LoadBalancer, which live service views make unnecessary. */
 final class NothingToCache extends NoOpCacheManager implements LoadBalancerCacheManager {}

@@ -13,8 +13,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
- * Reads the starter's properties as people mean them. A blank value, such as {@code ${POD_IP:}} without the variable, counts as
- * unset. Surrounding spaces, which properties files keep, are removed. Metadata is taken literally.
+ * Normalizes the starter's properties during binding. A blank value, such as {@code ${POD_IP:}} without the variable, counts as unset.
+ * Surrounding spaces, which properties files keep, are removed. Metadata values are left unchanged.
  */
 final class PropertyBindHandler extends AbstractBindHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PropertyBindHandler.class);
@@ -23,8 +23,8 @@ final class PropertyBindHandler extends AbstractBindHandler {
             "serviceregistry\\.(namespace|(instance|registration|discovery)\\.(?!metadata$)[a-z-]+)";
 
     /**
-     * A duration without a unit is in seconds. Released versions read it as milliseconds, so numbers that make sense only as
-     * milliseconds keep that meaning: {@code drain=500} must not hold up a shutdown for eight minutes.
+     * The thresholds from which a duration without a unit is read as milliseconds instead of seconds. Earlier releases always read
+     * milliseconds, and {@code drain=500} must not delay a shutdown by eight minutes.
      */
     private static final Map<String, Integer> MILLISECONDS_FROM = Map.of(
             "serviceregistry.registration.drain", 200,
@@ -71,7 +71,9 @@ final class PropertyBindHandler extends AbstractBindHandler {
         return Duration.ofMillis(bound.toSeconds());
     }
 
-    /** This handler sees the properties of all other libraries too, so the first test is a cheap one. */
+    /**
+     * Returns true if the property is one to normalize. Checks the prefix first, because this handler sees the properties of all libraries.
+     */
     private static boolean isNormalized(ConfigurationPropertyName name) {
         return name.getNumberOfElements() > 1
                 && name.getElement(0, ConfigurationPropertyName.Form.UNIFORM).equals("serviceregistry")

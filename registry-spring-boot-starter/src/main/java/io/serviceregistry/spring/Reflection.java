@@ -11,7 +11,7 @@ import org.springframework.util.ReflectionUtils;
 final class Reflection {
     private Reflection() {}
 
-    /** Calls the public method with this name and number of parameters. Rethrows what it throws. */
+    /** Calls the public method with the given name and number of parameters by reflection, and rethrows its exception. */
     static @Nullable Object call(Object target, String name, @Nullable Object... arguments) {
         Method method = method(target.getClass(), name, arguments.length);
         Method declared = ClassUtils.getInterfaceMethodIfPossible(method, target.getClass());
@@ -26,7 +26,7 @@ final class Reflection {
                 .orElseThrow(() -> new IllegalStateException(type.getName() + " has no method " + name));
     }
 
-    /** Calls a getter that never returns null. */
+    /** Calls a getter by reflection, and requires a non-null result. */
     static Object get(Object target, String getter) {
         return Objects.requireNonNull(call(target, getter), getter);
     }

@@ -17,7 +17,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 
-/** Registers the application. Obeys Spring Cloud's switches too, but works without Spring Cloud and without Actuator. */
+/**
+ * Auto-configuration that registers the application. Honors Spring Cloud's properties for disabling registration, but needs neither Spring
+ * Cloud nor Actuator.
+ */
 @AutoConfiguration(
         after = ServiceRegistryAutoConfiguration.class,
         beforeName = "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration")
@@ -75,7 +78,10 @@ class RegistrationAutoConfiguration {
                 context);
     }
 
-    /** The public beans are fallbacks, so that an application can use the Consul or Eureka starter too while it migrates. */
+    /**
+     * The Spring Cloud registration beans. They are fallbacks, so that an application can keep the Consul or Eureka starter during a
+     * migration.
+     */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Registration.class)
     static class SpringCloud {

@@ -7,12 +7,12 @@ import java.util.function.Supplier;
 interface RegistrationHooks {
     RegistrationHooks NONE = new RegistrationHooks() {};
 
-    /** Calls {@code register} once. It returns the instance that it has registered. */
+    /** Wraps the registration. Must call {@code register} exactly once, which returns the spec of the registered instance. */
     default void aroundRegister(Supplier<InstanceSpec> register) {
         InstanceSpec unused = register.get();
     }
 
-    /** Calls {@code deregister} once. */
+    /** Wraps the deregistration. Must call {@code deregister} exactly once. */
     default void aroundDeregister(Runnable deregister) {
         deregister.run();
     }

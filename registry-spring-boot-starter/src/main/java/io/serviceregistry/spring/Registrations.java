@@ -21,10 +21,10 @@ import java.util.concurrent.TimeoutException;
 import org.springframework.beans.factory.DisposableBean;
 
 /**
- * The instances that this application keeps registered: usually only its own, and any that it adds through Spring Cloud's {@code
- * ServiceRegistry}. Decides which status each of them reports.
+ * Tracks the instances that this application keeps registered, and computes the status that each reports. These are its own instance and
+ * any that it adds through Spring Cloud's {@code ServiceRegistry}.
  *
- * <p>The first of these that is not UP wins: draining, a status set by hand, readiness, Actuator health.
+ * <p>The first status that is not UP wins, in this order: draining, a manually set status, readiness, Actuator health.
  *
  * <p>Thread-safe.
  */
@@ -86,7 +86,7 @@ final class Registrations implements DisposableBean {
         return entries.values().stream().map(Entry::registration).toList();
     }
 
-    /** Sets the status of one instance until it is set to UP again, and waits for the registry. */
+    /** Manually sets the status of one instance until it is set to UP again, and waits for the registry's acknowledgement. */
     void setStatus(InstanceKey key, ReportedStatus manual) {
         synchronized (this) {
             Entry entry = entries.get(key);
@@ -128,7 +128,7 @@ final class Registrations implements DisposableBean {
         }
     }
 
-    /** Reports DRAINING, and returns when callers have had the time to learn of it. */
+    /** Reports DRAINING for all instances, and then waits for the drain time so that callers can see the change. */
     void drain() {
         synchronized (this) {
             draining = true;
@@ -144,7 +144,7 @@ final class Registrations implements DisposableBean {
         }
     }
 
-    /** Ends the draining, when a stopped context is started again. */
+    /** Clears the DRAINING status when a stopped application context is restarted. */
     synchronized void resume() {
         draining = false;
         report();

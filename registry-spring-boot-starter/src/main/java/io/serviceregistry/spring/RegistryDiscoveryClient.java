@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionException;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** For callers that block. */
+/** The blocking Spring Cloud {@link DiscoveryClient} that is backed by the service registry. */
 final class RegistryDiscoveryClient implements DiscoveryClient {
 
     private final FollowedServices services;
@@ -14,7 +14,7 @@ final class RegistryDiscoveryClient implements DiscoveryClient {
         this.services = services;
     }
 
-    /** Last: Spring Cloud asks no further source after one that fails, as this one may while the registry is away. */
+    /** Returns the lowest precedence. This client may fail during a registry outage, and Spring Cloud tries no others after a failure. */
     @Override
     public int getOrder() {
         return LOWEST_PRECEDENCE;
@@ -39,7 +39,7 @@ final class RegistryDiscoveryClient implements DiscoveryClient {
         return services.names();
     }
 
-    /** Always able to answer; whether the registry is reached, its own health indicator says. */
+    /** Does nothing, because lookups are served from memory. The registry's own health indicator reports the connection state. */
     @Override
     public void probe() {}
 }

@@ -13,12 +13,13 @@ import java.util.stream.Collectors;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * How the application is off with the registry. DOWN is what somebody has to mend; a registry that is away is none of it, as calls
- * go on with what is known: it is UNKNOWN, which takes no application out of service.
+ * Computes the health of the application's connection to the registry. DOWN means that an operator must act: access is denied, or a
+ * registration was rejected or fenced. An unreachable registry is UNKNOWN, which keeps the application in service, because calls continue
+ * with the last known instances.
  */
 record RegistryHealth(RegistryClient client, ObjectProvider<Registrations> registrations) {
 
-    /** One answer, in the words that all versions of Spring Boot have. */
+    /** A health status with details, independent of the Spring Boot version. */
     record Answer(String status, Map<String, Object> details) {}
 
     Answer answer() {

@@ -6,7 +6,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** The same for callers that do not block. */
+/** The non-blocking Spring Cloud {@link ReactiveDiscoveryClient} that is backed by the service registry. */
 final class RegistryReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
     private final FollowedServices services;
@@ -15,7 +15,7 @@ final class RegistryReactiveDiscoveryClient implements ReactiveDiscoveryClient {
         this.services = services;
     }
 
-    /** Last: Spring Cloud asks no further source after one that fails, as this one may while the registry is away. */
+    /** Returns the lowest precedence. This client may fail during a registry outage, and Spring Cloud tries no others after a failure. */
     @Override
     public int getOrder() {
         return LOWEST_PRECEDENCE;

@@ -20,7 +20,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.boot.web.server.Ssl;
 import org.springframework.core.env.Environment;
 
-/** Describes the application's own instance. The properties take precedence over what its servers report. */
+/** Builds the description of the application's own instance. Configured properties take precedence over the addresses of its servers. */
 final class SelfDescription {
     private static final int DEFAULT_SERVER_PORT = 8080;
 
@@ -52,7 +52,7 @@ final class SelfDescription {
         return servers;
     }
 
-    /** The application may change this map until it is registered. */
+    /** Returns the mutable metadata of the instance, which the application may change until it is registered. */
     Map<String, String> metadata() {
         return metadata;
     }
@@ -61,7 +61,7 @@ final class SelfDescription {
         return self.port() != null || findPrimary().isPresent();
     }
 
-    /** Before a server has started, the port is the configured one. */
+    /** Returns the primary address of the instance. Until a server has started, the port is the configured one. */
     EndpointUri address() {
         Listener primary = findPrimary()
                 .orElseGet(() -> new Listener(
@@ -82,7 +82,7 @@ final class SelfDescription {
         return Objects.requireNonNullElseGet(self.id(), () -> authority(address()));
     }
 
-    /** Returns the instance to register, or throws with the name of a property that prevents the registration. */
+    /** Returns the spec of the instance to register, or throws an exception that names the invalid property. */
     InstanceSpec spec() {
         if (service().isEmpty()) {
             throw new InvalidConfigurationPropertyValueException(
@@ -95,7 +95,7 @@ final class SelfDescription {
         EndpointUri address = address();
         String url = address.scheme() + "://" + authority(address);
         InstanceSpec spec = InstanceSpec.of(new InstanceKey(namespace, service(), instanceId()))
-                // The client's gRPC name resolver looks for the endpoint "grpc", with or without TLS.
+                // The client's gRPC name resolver expects the endpoint name "grpc", with or without TLS.
                 .withEndpoint(address.scheme().equals("grpcs") ? "grpc" : address.scheme(), url)
                 .withZone(self.zone())
                 .withWeight(self.weight())
@@ -117,7 +117,7 @@ final class SelfDescription {
     }
 
     private Optional<Listener> findPrimary() {
-        // An application may have a web server for its actuator only, and be called by gRPC.
+        // An application may serve gRPC, and run a web server only for its actuator.
         boolean prefersGrpc = self.scheme() != null && self.scheme().startsWith("grpc");
         return prefersGrpc
                 ? servers.findGrpc().or(servers::findWeb)
@@ -138,7 +138,7 @@ final class SelfDescription {
                         .getHostAddress()));
     }
 
-    /** As Spring Boot decides: by the first of these groups of properties that has any. */
+    /** Returns "https" or "http" based on the first of the given SSL property groups that is set, as Spring Boot does. */
     private String scheme(String... groups) {
         for (String group : groups) {
             BindResult<Ssl> ssl = Binder.get(environment).bind(group, Ssl.class);
@@ -149,7 +149,7 @@ final class SelfDescription {
         return "http";
     }
 
-    /** The actuator shares the web server's port or has its own. In a servlet container, Spring Boot reports neither. */
+    /** Returns the actuator's URL, on the web server's port or on its own. In a servlet container, Spring Boot reports neither port. */
     private Optional<String> findManagementUrl(String primaryUrl) {
         Integer port = environment.getProperty("local.management.port", Integer.class);
         Optional<String> warPath = servers.findWarPath();
@@ -175,7 +175,7 @@ final class SelfDescription {
         return Optional.of(root + path("management.endpoints.web.base-path", "/actuator"));
     }
 
-    /** Empty, or with a slash before it and none behind it: Spring Boot takes paths either way. */
+    /** Returns a path property with a leading and no trailing slash, or an empty string. Spring Boot accepts paths with or without them. */
     private String path(String property, String byDefault) {
         String bare = environment.getProperty(property, byDefault).strip().replaceAll("^/|/$", "");
         return bare.isEmpty() ? "" : '/' + bare;

@@ -12,7 +12,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The one client of the application, and its metrics. */
+/** Auto-configuration for the application's shared {@link RegistryClient} and its metrics. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "serviceregistry.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ServiceRegistryProperties.class)
@@ -23,14 +23,14 @@ class ServiceRegistryAutoConfiguration {
         return PropertyBindHandler::new;
     }
 
-    /** Closed after the web server, as all beans are. */
+    /** Creates the registry client. Like all beans, it is closed after the web server has stopped. */
     @Bean
     @ConditionalOnMissingBean
     RegistryClient registryClient(ServiceRegistryProperties properties) {
         return ConfiguredClient.of(properties);
     }
 
-    /** Spring Boot binds it to the application's meter registry. */
+    /** Provides the client's meter binder, which Spring Boot binds to the application's meter registry. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterBinder.class)
     static class Metrics {

@@ -13,19 +13,19 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
- * What an application sets. The descriptions are those that an IDE shows.
+ * The {@code serviceregistry} configuration properties. IDEs show the parameter descriptions as help, so they must be plain text.
  *
- * @param enabled Whether the application uses the registry at all.
- * @param addresses Nodes of the registry, host:port. Any of them will do; others are learned from the cluster.
- * @param ca PEM file with the roots that vouch for the nodes. With it the application speaks TLS to them.
- * @param cert PEM file with a certificate that names the application to the nodes. Needs ca.
- * @param key PEM file with its key. The certificate's file by default.
- * @param token Token of the registry, or a JWT.
- * @param tokenFile File with the token, instead. A change counts without a restart.
- * @param namespace Namespace that the application is registered in and finds others in.
- * @param registration How the application is registered.
- * @param instance What others learn of this instance.
- * @param discovery How others are found.
+ * @param enabled Whether to enable the service registry integration.
+ * @param addresses Addresses (host:port) of the registry nodes. One is enough, because the other nodes are discovered from the cluster.
+ * @param ca PEM file with the CA certificates that verify the registry nodes. Setting it enables TLS.
+ * @param cert PEM file with the client certificate for mutual TLS. Requires 'serviceregistry.ca'.
+ * @param key PEM file with the private key of the client certificate. Defaults to the file in 'serviceregistry.cert'.
+ * @param token Registry token or JWT to authenticate with. Without TLS, it is sent only to loopback addresses.
+ * @param tokenFile File that contains the token, as an alternative to 'serviceregistry.token'. Changes apply without a restart.
+ * @param namespace Namespace in which the application registers and discovers other services.
+ * @param registration Settings for registering the application.
+ * @param instance Description of this instance, as other services discover it.
+ * @param discovery Settings for discovering other services.
  */
 @ConfigurationProperties("serviceregistry")
 record ServiceRegistryProperties(
@@ -44,22 +44,23 @@ record ServiceRegistryProperties(
         @DefaultValue Registering registration,
         @DefaultValue Self instance,
         @DefaultValue Finding discovery) {
-    /** Without the token. */
+    /** Returns a description that omits the secret token. */
     @Override
     public String toString() {
         return "serviceregistry at " + addresses;
     }
 
     /**
-     * How the application is registered.
+     * The {@code serviceregistry.registration} properties, which control how the application registers.
      *
-     * @param enabled Whether the application registers itself.
-     * @param requiredWithin Time within which the application is to be registered, or else refuses to start. By default it starts in
-     *     any case, and registers as soon as the registry answers.
-     * @param drain How long the application takes calls as usual after it has said that it leaves, so that callers hear of it.
-     * @param healthCheck Whether the application reports DOWN or OUT_OF_SERVICE while its Actuator health does.
-     * @param healthGroup Actuator health group to check, such as readiness. All health indicators by default.
-     * @param healthInterval Time between two health checks.
+     * @param enabled Whether to register the application with the registry.
+     * @param requiredWithin Maximum time to wait for the registration before startup fails. If not set, the application starts anyway and
+     *     registers as soon as the registry is reachable.
+     * @param drain Time for which the application keeps serving requests on shutdown after reporting DRAINING, so that callers can stop
+     *     sending them.
+     * @param healthCheck Whether to report the instance as DOWN or OUT_OF_SERVICE while Actuator health has that status.
+     * @param healthGroup Actuator health group to check, such as 'readiness'. If not set, all health indicators are checked.
+     * @param healthInterval Interval between Actuator health checks.
      * @param healthTimeout Time after which an unfinished health check counts as DOWN.
      */
     record Registering(
@@ -79,20 +80,21 @@ record ServiceRegistryProperties(
             Duration healthTimeout) {}
 
     /**
-     * What others learn of this instance.
+     * The {@code serviceregistry.instance} properties, which describe this instance to other services.
      *
-     * @param id Name of the instance within its service. Host and port by default.
-     * @param host Host or address where others reach it. By default server.address, or else the first address of this machine that
-     *     is not a loopback one.
-     * @param port Port where others reach it, if it is not the port of its web server or gRPC server.
-     * @param scheme Scheme of its address. By default https if the web server has a certificate, or else http; grpc without a
-     *     web server.
-     * @param managementUrl Address of the actuator. Found out by default.
-     * @param zone Failure domain.
-     * @param weight Share of the calls relative to its peers, for callers that go by it.
-     * @param tags Free labels.
-     * @param metadata Free pairs.
-     * @param ttl Time without a sign of life after which others stop calling it.
+     * @param id Id of the instance, unique within its service. Defaults to host:port.
+     * @param host Host name or IP address to register. Defaults to the address that the server is bound to, or else the first non-loopback
+     *     address of this machine.
+     * @param port Port to register. Defaults to the port of the web server or gRPC server.
+     * @param scheme URI scheme to register. Defaults to 'https' if the web server uses SSL, 'http' if it does not, and 'grpc' if there is
+     *     only a gRPC server.
+     * @param managementUrl Base URL of the Actuator endpoints. Detected automatically if not set.
+     * @param zone Zone (failure domain) of the instance. Also the default of 'spring.cloud.loadbalancer.zone'.
+     * @param weight Weight of the instance relative to others of the service (1 to 1000000), for callers that use weighted load balancing.
+     * @param tags Tags to register with the instance.
+     * @param metadata Key-value pairs to register with the instance.
+     * @param ttl Time to live of the lease (1s to 24h). If the registry receives no heartbeat for this long, callers stop using the
+     *     instance.
      */
     record Self(
             @Nullable String id,
@@ -109,12 +111,13 @@ record ServiceRegistryProperties(
             Duration ttl) {}
 
     /**
-     * How others are found.
+     * The {@code serviceregistry.discovery} properties, which control how other services are discovered.
      *
-     * @param enabled Whether other applications are found through the registry.
-     * @param cacheDirectory Directory that remembers the instances found, for a start while the registry is away.
-     * @param heartbeatInterval Time between two of Spring Cloud's heartbeat events, after which gateways look for new services. 0
-     *     disables them.
+     * @param enabled Whether to discover other services through the registry.
+     * @param cacheDirectory Directory in which to cache discovered instances, so that they are available if the application starts while
+     *     the registry is unreachable. If not set, nothing is cached on disk.
+     * @param heartbeatInterval Interval between Spring Cloud heartbeat events, which make gateways check for new services. Set to 0 to
+     *     disable them.
      */
     record Finding(
             @DefaultValue("true") boolean enabled,

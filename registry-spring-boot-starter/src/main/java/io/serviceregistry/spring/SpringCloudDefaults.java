@@ -9,19 +9,21 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
-/** Settings of Spring Cloud that are right for live views. Whatever the application sets itself wins. */
+/** Sets Spring Cloud defaults that suit live service views. The application's own properties take precedence. */
 final class SpringCloudDefaults implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
-    /** A cache would go on naming an instance for up to 35 s after it has left, and is no quicker than a view. */
+    /** Disabled by default: the load balancer's cache would return a removed instance for up to 35 s, and is no faster than a view. */
     static final String CACHE = "spring.cloud.loadbalancer.cache.enabled";
 
-    /** While the registry is away, a health check that lists its services would take 12 s, and then say DOWN. */
+    /** Disabled by default: during a registry outage, a health check that lists the services would take 12 s and then report DOWN. */
     private static final String LISTING_HEALTH = "spring.cloud.discovery.client.health-indicator.use-services-query";
 
-    /** The caller's own zone: without it the load balancer prefers none, and does not say so. */
+    /** Defaults to the zone of the instance. Without this property, the load balancer silently ignores zone preference. */
     private static final String ZONE = "spring.cloud.loadbalancer.zone";
 
-    /** With any of these off, instances come from another source, which may need the cache. */
+    /**
+     * The properties that enable discovery through the registry. If any is false, another source supplies instances and may need the cache.
+     */
     static final List<String> SWITCHES =
             List.of("serviceregistry.enabled", "serviceregistry.discovery.enabled", "spring.cloud.discovery.enabled");
 
@@ -36,7 +38,8 @@ final class SpringCloudDefaults implements ApplicationContextInitializer<Configu
             if (!zone.isBlank()) {
                 defaults.put(ZONE, zone.strip());
             }
-            // Being last is not enough: Spring Boot moves the application's default properties behind these.
+            // Adding the source last is not enough, because Spring Boot later moves the application's default
+            // properties behind it.
             defaults.keySet().removeIf(environment::containsProperty);
             environment.getPropertySources().addLast(new MapPropertySource("serviceregistry defaults", defaults));
         }

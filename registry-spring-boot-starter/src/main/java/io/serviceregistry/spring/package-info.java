@@ -1,7 +1,7 @@
 /**
- * The registry in a Spring Boot application: it is registered while its servers accept calls, and finds others through Spring Cloud's
- * clients. Works with Spring Boot 3 and 4, and registers without Spring Cloud or Actuator. Applications use properties and Spring
- * Cloud's interfaces, and no class of this package.
+ * The Spring Boot starter for the service registry. It registers the application while its servers accept calls, and discovers other
+ * services for Spring Cloud's clients. Supports Spring Boot 3 and 4; registration needs neither Spring Cloud nor Actuator. Applications use
+ * only properties and Spring Cloud interfaces, not the classes of this package.
  */
 @NullMarked
 package io.serviceregistry.spring;

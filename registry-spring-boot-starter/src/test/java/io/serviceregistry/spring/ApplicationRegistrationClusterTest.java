@@ -24,7 +24,7 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 
-/** What the registry hears while Spring takes an application through its life. */
+/** Tests the statuses that the registry receives during the lifecycle of a Spring application. */
 @ServiceRegistryTest
 class ApplicationRegistrationClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -33,7 +33,7 @@ class ApplicationServersTest {
         }
     }
 
-    /** Has the name of Spring gRPC's event, but none of its methods. */
+    /** An event with the same class name as Spring gRPC's server start event, but without {@code getServer()}. */
     static final class GrpcServerStartedEvent extends ApplicationEvent {
         private static final long serialVersionUID = 1L;
 

@@ -17,7 +17,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** How users test: an application that Spring Boot starts finds the registry of the test by itself. */
+/** Verifies that an application under {@code @SpringBootTest} automatically connects to the registry of {@code @ServiceRegistryTest}. */
 @SpringBootTest(
         classes = PaymentApplication.class,
         webEnvironment = WebEnvironment.RANDOM_PORT,

@@ -21,14 +21,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.client.ReactorResourceFactory;
 
-/** Applications of a test, at free ports of the loopback address, and calls to them. */
+/** Starts Spring Boot applications on free loopback ports for tests, and sends HTTP requests to them. */
 final class Applications {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private Applications() {}
 
-    /** Starts one, as {@code java -jar} would with these arguments. */
+    /** Starts an application with the given properties as command-line arguments, as {@code java -jar} would. */
     static ConfigurableApplicationContext start(
             Class<?> application, String name, String registry, String... properties) {
         String[] arguments = Stream.concat(
@@ -48,19 +48,21 @@ final class Applications {
                 .run(arguments);
     }
 
-    /** By default all applications of a JVM share Reactor Netty's connections, and the first that ends closes them under the others. */
+    /**
+     * Creates separate Reactor Netty resources. By default all applications in a JVM share them, and the first to stop closes them for all.
+     */
     private static ReactorResourceFactory ownConnections() {
         ReactorResourceFactory resources = new ReactorResourceFactory();
         resources.setUseGlobalResources(false);
         return resources;
     }
 
-    /** Where one takes calls. */
+    /** Returns the port of the application's web server. */
     static int port(ConfigurableApplicationContext application) {
         return application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
     }
 
-    /** Calls one; the answer's status comes before its body. */
+    /** Sends a GET request to the application, and returns the status code followed by the body. */
     static String get(ConfigurableApplicationContext application, String path) {
         return send(request(application, path).build());
     }

@@ -23,7 +23,7 @@ import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration;
 import org.springframework.mock.web.MockServletContext;
 
-/** Which parts an application gets. No registry is needed: a client connects when it is asked for something. */
+/** Tests which beans the auto-configuration creates. Needs no registry, because the client connects lazily. */
 class AutoConfigurationTest {
 
     private final ApplicationContextRunner application = new ApplicationContextRunner()

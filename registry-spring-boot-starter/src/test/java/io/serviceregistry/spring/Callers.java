@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Call an application without a pause, one for each path, until this is closed. */
+/** Sends HTTP requests to an application in a loop, with one thread per path, until it is closed. */
 final class Callers implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -39,7 +39,7 @@ final class Callers implements AutoCloseable {
         return List.copyOf(failures);
     }
 
-    /** Returns when the last call is answered. */
+    /** Stops sending requests, and waits for the last response. */
     @Override
     public void close() throws InterruptedException {
         over = true;

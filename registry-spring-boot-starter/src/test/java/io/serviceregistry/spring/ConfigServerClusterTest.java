@@ -20,7 +20,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 
-/** The real Config client finds its server in the registry, before the application context exists. */
+/** Verifies that the real Spring Cloud Config client finds its server in the registry before the application context exists. */
 @ServiceRegistryTest
 class ConfigServerClusterTest {
 
@@ -53,7 +53,7 @@ class ConfigServerClusterTest {
 
                 client.register(instance(second));
                 await().atMost(Duration.ofMinutes(1))
-                        .ignoreExceptions() // the first lookup fails if the registry takes too long for it
+                        .ignoreExceptions() // the first lookup may time out
                         .untilAsserted(() -> assertThat(application
                                         .getBean(DiscoveryClient.class)
                                         .getInstances("configserver"))

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.ServiceInstance;
 
-/** Whom Spring's balancers get while the registry holds a service. */
+/** Tests which instances Spring's load balancers receive while a service is in self-preservation. */
 class FollowedServicesTest {
     @Test
     void theLivingAreCalledAndTheHeldWhenNobodyLives() {

@@ -18,7 +18,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Two applications as people write them, and a real registry. */
+/** End-to-end tests with two typical Spring Boot applications and a real registry. */
 @ServiceRegistryTest
 class PaymentAndOrderClusterTest {
 
@@ -100,10 +100,10 @@ class PaymentAndOrderClusterTest {
         return Applications.start(PaymentApplication.class, "payment", registry.address());
     }
 
-    /** As whoever restarts instances one by one waits for each. */
+    /** Waits until the caller has discovered the given instance, as a rolling restart does before it continues. */
     private static void awaitKnown(ConfigurableApplicationContext caller, ConfigurableApplicationContext called) {
         await().atMost(Duration.ofMinutes(1))
-                .ignoreExceptions() // the first answer fails if the registry takes too long for it
+                .ignoreExceptions() // the first lookup may time out
                 .untilAsserted(
                         () -> assertThat(caller.getBean(DiscoveryClient.class).getInstances("payment"))
                                 .extracting(ServiceInstance::getPort)

@@ -26,7 +26,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 
-/** Applications without an embedded web server. */
+/** Tests the registration of applications without an embedded web server: WARs, gRPC servers and batch jobs. */
 @ServiceRegistryTest
 class ServerKindsClusterTest {
     private static final String NO_WEB = "spring.main.web-application-type=none";
@@ -107,7 +107,7 @@ class ServerKindsClusterTest {
         }
     }
 
-    /** Starts a server and announces it as Spring gRPC does. */
+    /** Starts a gRPC server and publishes its start event, as Spring gRPC does. */
     static final class GrpcLifecycle implements SmartLifecycle {
         private final ApplicationEventPublisher events;
         private volatile Server server;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
-/** Nested tests that a test class inherits, as users share the tests of a contract. */
+/** A base class with nested tests, to verify that {@code @ServiceRegistryTest} works for inherited contract tests. */
 @SpringJUnitConfig(Object.class)
 @ServiceRegistryTest
 abstract class SharedCases {

@@ -32,7 +32,7 @@ import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.event.EventListener;
 
-/** What Spring Cloud projects expect of a discovery starter. */
+/** Tests the behavior that Spring Cloud projects expect from a discovery starter. */
 @ServiceRegistryTest
 class SpringCloudContractClusterTest {
     private static final String NO_DRAIN = "serviceregistry.registration.drain=0";

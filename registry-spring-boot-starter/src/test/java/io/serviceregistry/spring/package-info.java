@@ -1,4 +1,4 @@
-/** Run twice: with Spring Boot 3 by this module, with Spring Boot 4 by the module {@code boot4}. */
+/** The tests of the starter. They run with Spring Boot 3 in this module, and with Spring Boot 4 in the module {@code boot4}. */
 @NullMarked
 package io.serviceregistry.spring;
 

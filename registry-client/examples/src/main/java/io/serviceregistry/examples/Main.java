@@ -5,7 +5,7 @@ import io.serviceregistry.examples.payment.PaymentCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The program: one subcommand per service. */
+/** The entry point of the example services, with one subcommand per service. */
 @Command(
         name = "example",
         mixinStandardHelpOptions = true,
@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 public final class Main {
     private Main() {}
 
-    /** Runs one service, and exits as it ended. */
+    /** Runs one example service, and exits with its exit code. */
     public static void main(String[] args) {
         System.exit(new CommandLine(new Main())
                 .setExecutionExceptionHandler((thrown, command, parsed) -> {

@@ -1,6 +1,6 @@
 /**
- * Two services that find each other through the registry: orders, and the payments that they are charged by. Each
- * command is one process, and its class shows on one screen how an application embeds the client.
+ * Two example services that find each other through the registry: an order service, and the payment service that it calls. Each command
+ * runs as its own process, and its class shows on one screen how to embed the client.
  */
 @NullMarked
 package io.serviceregistry.examples;

@@ -7,7 +7,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Who may import whom in the examples. */
+/** Enforces the allowed package dependencies of the example services. */
 @AnalyzeClasses(packages = "io.serviceregistry.examples", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 

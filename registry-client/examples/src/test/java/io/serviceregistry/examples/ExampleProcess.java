@@ -10,17 +10,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * One of the services as its users start it: the script, a process, its lines. Ends only the process that it has
- * started.
- */
+/** An example service that runs as a child process, started by the same script that users run. Stops only its own process. */
 final class ExampleProcess implements AutoCloseable {
     private static final Path SCRIPT = Path.of("bin/example").toAbsolutePath();
 
     private final Process process;
     private final Path out;
 
-    /** Starts it, with what it prints in a new file of a folder. */
+    /** Starts the example service, and redirects its output to a new file in {@code folder}. */
     ExampleProcess(Path folder, String... args) {
         List<String> command = new ArrayList<>(List.of(SCRIPT.toString()));
         command.addAll(List.of(args));
@@ -36,7 +33,7 @@ final class ExampleProcess implements AutoCloseable {
         }
     }
 
-    /** What it has printed, whole lines only. */
+    /** Returns the complete lines that the process has printed so far. */
     List<String> lines() {
         try {
             String text = Files.readString(out);
@@ -46,12 +43,12 @@ final class ExampleProcess implements AutoCloseable {
         }
     }
 
-    /** SIGKILL: nothing is said to anybody. */
+    /** Sends SIGKILL, so that the process cannot deregister or notify its callers. */
     void kill() {
         process.destroyForcibly();
     }
 
-    /** SIGTERM; waits for the end, and returns the exit code. */
+    /** Sends SIGTERM, waits for the process to exit, and returns its exit code. */
     int terminate() {
         process.destroy();
         await().atMost(Duration.ofMinutes(3)).until(() -> !process.isAlive());

@@ -18,14 +18,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The README's two services, as a user starts them, over a real cluster: what kills, stops and outages cost their
- * orders.
- */
+/** Runs both example services against a real cluster, and verifies that kills, shutdowns and registry outages lose no orders. */
 class ExamplesClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final String RATE = "50"; // so that calls are in flight whenever something happens
-    private static final String DEADLINE_SECONDS = "60"; // orders are lost by what happens, not for want of a processor
+    private static final String RATE = "50"; // so that calls are in flight during every fault
+    private static final String DEADLINE_SECONDS = "60"; // so that a slow machine fails no order
     private static final int EXIT_OF_SIGTERM = 143;
 
     @TempDir
@@ -33,7 +30,7 @@ class ExamplesClusterTest {
 
     private static NodeProcesses nodes;
 
-    /** Of each test its own: who begins with what an earlier test left calls the dead until the registry answers. */
+    /** The view cache, separate for each test. A stale cache would cause calls to dead instances until the first sync. */
     @TempDir
     private Path views;
 
@@ -41,7 +38,7 @@ class ExamplesClusterTest {
     private ExampleProcess first;
     private ExampleProcess second;
 
-    /** What an order service says each second. */
+    /** The status line that the order service prints every second. */
     private record Second(int failed, String chargedBy, boolean connected) {
         private static final Pattern LINE =
                 Pattern.compile("o1: orders \\d+, failed (\\d+).* \\| (.*) \\| registry (connected|away).*");
@@ -62,7 +59,7 @@ class ExamplesClusterTest {
         }
     }
 
-    /** An order service, from when it has its orders charged by both: after so many lines. */
+    /** The output of an order service after its first {@code begun} lines, that is, once both payment instances receive orders. */
     private record Orders(ExampleProcess process, int begun) {
         private List<String> lines() {
             List<String> all = process.lines();
@@ -73,7 +70,7 @@ class ExamplesClusterTest {
             return Second.of(lines());
         }
 
-        /** How many failed, those included that were in flight when it was stopped. */
+        /** Returns the number of failed orders, including those that were in flight at shutdown. */
         int failed() {
             return total(lines(), "failed (\\d+)");
         }
@@ -156,7 +153,7 @@ class ExamplesClusterTest {
         assertThat(total(second, "(\\d+) orders charged")).isEqualTo(total(orders.process(), "p2 (\\d+)"));
     }
 
-    /** Starts an order service that has time, and waits until it is charged by both. */
+    /** Starts an order service with a long deadline, and waits until both payment instances receive its orders. */
     private Orders startOrders(String... options) {
         List<String> args =
                 new ArrayList<>(List.of("--rate", RATE, "--deadline", DEADLINE_SECONDS, "--cache", views.toString()));

@@ -11,18 +11,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the instance for each call to a service: stages narrow the instances that are known to candidates, a policy picks
- * one of these.
+ * A client-side load balancer that chooses the instance for each call to a service. A pipeline of stages filters the known instances to
+ * candidates, and a {@link PickPolicy} picks one of them. The stages run in this order:
  *
- * <p>The stages, in their order: the healthy ones, or in a panic all that could answer ({@link PanicRule}); without those whose
- * calls fail ({@link OutlierEjection}), if wanted; of the caller's zone ({@link ZonePreference}), if wanted; then the
- * application's own. The zone comes after the failing, so that when those of the zone fail calls go elsewhere.
+ * <ol>
+ *   <li>{@link PanicRule} keeps the healthy instances or, in panic mode, all that might still respond.
+ *   <li>{@link OutlierEjection}, if configured, removes instances whose calls fail.
+ *   <li>{@link ZonePreference}, if configured, keeps the caller's zone. It follows ejection, so that calls leave a failing zone.
+ *   <li>The application's own stages run last.
+ * </ol>
  *
- * <p>It never calls by itself, neither the instance nor the registry, and repeats nothing. Whoever wants to try elsewhere asks
- * for {@link Choice#another another} choice.
+ * <p>The balancer makes no calls and no retries. To retry on a different instance, use {@link Choice#another}.
  *
- * <p>Thread-safe. The stages are asked when the snapshot or an epoch changes, on the thread that happens to choose; otherwise a
- * choice costs a pick, takes no lock, and allocates nothing but the {@link Choice}.
+ * <p>This class is thread-safe. The stages run on the choosing thread, and only if the snapshot or a stage's {@linkplain Stage#epoch epoch}
+ * has changed. Otherwise a choice takes no lock and allocates only the {@link Choice}.
  */
 public final class Balancer {
 
@@ -54,17 +56,17 @@ public final class Balancer {
     }
 
     /**
-     * Over what is known at any time, such as {@code view::current}. It is asked for every call, so it must not block, and it
-     * must answer the same object for as long as nothing changes.
+     * Returns a builder of a balancer over the given source of snapshots, such as {@code view::current}. The supplier is invoked for every
+     * choice, so it must not block, and it must return the same object until the instances change.
      */
     public static Builder over(Supplier<ServiceSnapshot> current) {
         return new Builder(current);
     }
 
     /**
-     * The instance for the next call, which begins.
+     * Chooses the instance for a new call, which counts as in flight until the returned choice is completed or closed.
      *
-     * @throws NoInstanceException if there is none
+     * @throws NoInstanceException if no instance is available
      */
     public Choice choose() {
         Shortlist list = upToDate();
@@ -76,11 +78,11 @@ public final class Balancer {
     }
 
     /**
-     * An instance that is not among those tried. When all candidates are, one that later stages left out, such as one of another
-     * zone, and at last one that the registry holds: to try that is better than to give up. Picks by the policy, but out of turn, so that retries do not unsettle the
-     * turns of other calls.
+     * Chooses an instance that is not in {@code tried}, for a retry. If all candidates have been tried, falls back to instances that later
+     * stages filtered out, such as those in other zones, and finally to expired instances that self-preservation retains. Uses a separate
+     * picker, so that retries do not disturb the rotation of other calls.
      *
-     * @throws NoInstanceException if all that are healthy, or in a panic all that could answer, have been tried
+     * @throws NoInstanceException if all healthy instances (in panic mode, all that might respond) have been tried
      */
     public Choice choose(Set<InstanceKey> tried) {
         if (tried.isEmpty()) {
@@ -106,12 +108,12 @@ public final class Balancer {
                 .toList());
     }
 
-    /** Those that a call may go to now, with the calls they have in flight. */
+    /** Returns the instances that may currently be chosen, with their numbers of in-flight calls. */
     public List<Candidate> candidates() {
         return upToDate().candidates();
     }
 
-    /** What each stage has decided, and why, in their order; for logs and metrics. */
+    /** Returns the result of each stage in pipeline order, for logs and metrics. */
     public List<Selection> selections() {
         return upToDate().selections();
     }
@@ -120,7 +122,7 @@ public final class Balancer {
         return listeners;
     }
 
-    /** For how many registrations it counts calls. */
+    /** Returns the number of registrations that have an in-flight call counter. */
     int counted() {
         return counts.size();
     }
@@ -130,10 +132,10 @@ public final class Balancer {
         return list.isOf(current.get(), epoch()) ? list : workOut();
     }
 
-    /** One thread at a time, and each looks again, so that an older snapshot never takes the place of a newer one. */
+    /** Reruns the stages. Synchronized, and rereads the snapshot under the lock, so that an older result never replaces a newer one. */
     private synchronized Shortlist workOut() {
         ServiceSnapshot snapshot = current.get();
-        long epoch = epoch(); // before the stages are asked: what changes meanwhile has them asked again
+        long epoch = epoch(); // read first, so that a concurrent change forces another run
         if (shortlist.isOf(snapshot, epoch)) {
             return shortlist;
         }
@@ -159,7 +161,10 @@ public final class Balancer {
         return sum;
     }
 
-    /** Puts a balancer together. With nothing set it is round robin over the healthy instances, and panics when none is. */
+    /**
+     * A builder of {@link Balancer} instances. The default is round robin over the healthy instances, with panic mode if none is healthy.
+     * Not thread-safe.
+     */
     public static final class Builder {
 
         private final Supplier<ServiceSnapshot> current;
@@ -175,60 +180,68 @@ public final class Balancer {
             this.current = Objects.requireNonNull(current, "current");
         }
 
-        /** Names the service in exceptions. */
+        /** Sets the service name that exception messages use. */
         public Builder name(String name) {
             this.name = name;
             return this;
         }
 
-        /** Picks by this policy; round robin by default. */
+        /** Sets the policy that picks one of the candidates. The default is round robin. */
         public Builder policy(PickPolicy policy) {
             this.policy = policy;
             return this;
         }
 
-        /** Panics when less than this share of the instances is healthy, 0 to 1; 0 by default: only when none is. */
+        /**
+         * Sets the fraction of healthy instances below which the balancer enters panic mode and also calls unhealthy ones. The default of 0
+         * panics only if no instance is healthy.
+         *
+         * @throws IllegalArgumentException if {@code share} is not between 0 and 1
+         */
         public Builder panicBelow(double share) {
             this.health = new PanicRule(share);
             return this;
         }
 
-        /** Never calls an instance that is not healthy. */
+        /** Disables panic mode, so that an unhealthy instance is never chosen. */
         public Builder withoutPanic() {
             this.health = PanicRule.never();
             return this;
         }
 
-        /** Leaves out what fails; nothing by default. Calls must be reported for this, both those that succeed and others. */
+        /**
+         * Enables the ejection of failing instances, which is off by default. The application must then report every call with
+         * {@link Choice#succeeded} or {@link Choice#failed}.
+         */
         public Builder outliers(OutlierEjection outliers) {
             this.outliers = outliers;
             return this;
         }
 
-        /** Stays in this zone while a healthy instance is there; empty means in none, as by default. */
+        /** Prefers instances in the given zone while it has a healthy one. An empty zone, the default, means no preference. */
         public Builder zone(String zone) {
             return zone(ZonePreference.of(zone));
         }
 
-        /** Stays in the zone while that many healthy instances are there. */
+        /** Prefers instances in one zone while it has as many healthy instances as the preference requires. */
         public Builder zone(ZonePreference zone) {
             this.zone = zone;
             return this;
         }
 
-        /** Adds a stage after the others. */
+        /** Appends a custom filter stage, which runs after the built-in stages. */
         public Builder stage(Stage stage) {
             stages.add(stage);
             return this;
         }
 
-        /** Adds someone who hears how calls went. */
+        /** Adds a listener that is notified of the result of each call. */
         public Builder listener(CallListener listener) {
             listeners.add(listener);
             return this;
         }
 
-        /** Makes the balancer. */
+        /** Builds the load balancer. */
         public Balancer build() {
             return new Balancer(this);
         }

@@ -9,16 +9,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
- * How many calls each registration has in flight, whether it is a candidate at the moment or not: one that was left out for a
- * time comes back with the calls that it still has.
+ * Counts the in-flight calls per registration. Counters are independent of the candidate list, so an instance that was temporarily filtered
+ * out returns with its pending calls still counted.
  *
- * <p>Bounded: by the number of known instances and that of calls in flight to others. Thread-safe.
+ * <p>The size is bounded by the number of known instances plus the in-flight calls to removed ones. Thread-safe.
  */
 final class CallCounts {
 
     private final Map<RegistrationId, AtomicInteger> counts = new ConcurrentHashMap<>();
 
-    /** Candidates that go on with the counts of these instances. */
+    /** Returns load balancing candidates for the instances, backed by their existing in-flight counters. */
     List<Candidate> candidates(List<Instance> instances) {
         return instances.stream()
                 .map(instance -> new Candidate(
@@ -26,19 +26,20 @@ final class CallCounts {
                 .toList();
     }
 
-    /** Drops the counts of those that are gone and have nothing in flight, when there are more counts than instances. */
+    /** Removes the zero counters of instances that no longer exist, if there are more counters than instances. */
     void forgetOthers(List<Instance> known) {
         if (counts.size() <= known.size()) {
             return;
         }
         Set<RegistrationId> ids = known.stream().map(RegistrationId::of).collect(Collectors.toSet());
-        // A thread may begin a call at this moment, by an older list. It then counts on its own, which harms nobody.
+        // Another thread may start a call from an older candidate list right now. It then increments a removed counter,
+        // which is harmless.
         counts.entrySet()
                 .removeIf(entry ->
                         !ids.contains(entry.getKey()) && entry.getValue().get() == 0);
     }
 
-    /** How many registrations it counts for. */
+    /** Returns the number of registrations that have a counter. */
     int size() {
         return counts.size();
     }

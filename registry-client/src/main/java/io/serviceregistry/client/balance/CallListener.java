@@ -3,15 +3,16 @@ package io.serviceregistry.client.balance;
 import io.serviceregistry.client.Instance;
 
 /**
- * Hears how calls went: for stages that learn from it, and for metrics. Calls that ended without a word are not reported.
+ * A listener for the results of load-balanced calls, for metrics and for stages such as outlier ejection. It is not notified of a call that
+ * is closed without a result.
  *
- * <p>Called on the thread that reports the call, on many at once; must not block.
+ * <p>Callbacks run on the thread that reports the result. Implementations must be thread-safe and must not block.
  */
 public interface CallListener {
 
-    /** A call to the instance succeeded, as far as the instance is concerned. */
+    /** Called when an instance has handled a call, even if the response was an application-level error. */
     void succeeded(Instance instance);
 
-    /** A call to the instance failed, and the instance may be to blame. */
+    /** Called when a call has failed in a way that may be the fault of the instance. */
     void failed(Instance instance);
 }

@@ -5,13 +5,12 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An instance that may take the next call, with the number of calls it has in flight from here: those of one
- * {@link Balancer}, not those of other processes.
+ * An instance that is eligible for the next call, with its number of in-flight calls. Only the calls of one {@link Balancer} are counted,
+ * not those of other processes.
  *
- * <p>The number outlives the candidate: a new snapshot makes new candidates, and those of the same registration go on
- * counting where the former left off.
+ * <p>Each new snapshot creates new candidates, but candidates of the same registration share one counter.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class Candidate {
 
@@ -23,7 +22,11 @@ public final class Candidate {
         this.inFlight = inFlight;
     }
 
-    /** With so many calls in flight; for policies' tests. */
+    /**
+     * Returns a candidate with the given number of in-flight calls, for testing a {@link PickPolicy}.
+     *
+     * @throws IllegalArgumentException if {@code outstanding} is negative
+     */
     public static Candidate of(Instance instance, int outstanding) {
         if (outstanding < 0) {
             throw new IllegalArgumentException("outstanding: " + outstanding + " (expected: >= 0)");
@@ -31,32 +34,32 @@ public final class Candidate {
         return new Candidate(instance, new AtomicInteger(outstanding));
     }
 
-    /** The instance. */
+    /** Returns the service instance that this candidate represents. */
     public Instance instance() {
         return instance;
     }
 
-    /** The share of calls it asks for, relative to the others; positive. */
+    /** Returns the load balancing weight of the instance, which is always positive. */
     public int weight() {
         return instance.spec().weight();
     }
 
-    /** How many calls it has in flight. */
+    /** Returns the number of in-flight calls to the instance. */
     public int outstanding() {
         return inFlight.get();
     }
 
-    /** A call to it begins. */
+    /** Increments the number of in-flight calls. */
     void begin() {
         inFlight.incrementAndGet();
     }
 
-    /** A call to it ended; once for each that began. */
+    /** Decrements the number of in-flight calls. Must be called once for each started call. */
     void end() {
         inFlight.decrementAndGet();
     }
 
-    /** As logs show it. */
+    /** Returns the instance key, the weight and the number of in-flight calls, for logs. */
     @Override
     public String toString() {
         return "Candidate[" + instance.key() + ", weight=" + weight() + ", outstanding=" + outstanding() + ']';

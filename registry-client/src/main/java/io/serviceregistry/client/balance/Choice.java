@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The instance chosen for one call, from {@link Balancer#choose()} until the call is over: the call counts as in flight
- * until {@link #succeeded}, {@link #failed} or {@link #close}.
+ * The instance that {@link Balancer#choose()} selected for one call. The call counts as in flight until {@link #succeeded}, {@link #failed}
+ * or {@link #close} is called.
  *
- * <p>The first of these counts, the others then do nothing. So it can be closed in any case, after a word on the call or
- * without one; without one, nothing is learned of the instance, as befits a call that was cancelled or never made.
+ * <p>Only the first of these methods has an effect, so a choice can always be closed with try-with-resources. Closing without a result
+ * records nothing about the instance, which suits a call that was cancelled or never made.
  *
- * <p>Thread-safe: a call may end on another thread than it began.
+ * <p>This class is thread-safe, so a call may complete on another thread than the one that started it.
  */
 public final class Choice implements AutoCloseable {
 
@@ -23,7 +23,7 @@ public final class Choice implements AutoCloseable {
     private final Set<InstanceKey> triedBefore;
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    /** The call begins. */
+    /** Creates the choice and counts its call as in flight. */
     Choice(Balancer balancer, Candidate candidate, Set<InstanceKey> triedBefore) {
         this.balancer = balancer;
         this.candidate = candidate;
@@ -31,15 +31,15 @@ public final class Choice implements AutoCloseable {
         candidate.begin();
     }
 
-    /** The instance to call. */
+    /** Returns the instance to call. */
     public Instance instance() {
         return candidate.instance();
     }
 
     /**
-     * The address to call: the first endpoint.
+     * Returns the primary (first) endpoint of the chosen instance.
      *
-     * @throws IllegalStateException if the instance has none
+     * @throws IllegalStateException if the instance has no endpoints
      */
     public Endpoint endpoint() {
         return instance()
@@ -48,9 +48,9 @@ public final class Choice implements AutoCloseable {
     }
 
     /**
-     * The endpoint of that name.
+     * Returns the endpoint of the chosen instance that has the given name.
      *
-     * @throws IllegalStateException if the instance has none
+     * @throws IllegalStateException if the instance has no such endpoint
      */
     public Endpoint endpoint(String name) {
         return instance().spec().endpoints().stream()
@@ -60,14 +60,14 @@ public final class Choice implements AutoCloseable {
                         () -> new IllegalStateException(instance().key() + " has no endpoint named \"" + name + '"'));
     }
 
-    /** The instance answered, be it with a refusal: what counts is that it works, not that the caller got what it wanted. */
+    /** Reports that the instance handled the call. An application-level error also counts as success, because the instance is working. */
     public void succeeded() {
         if (end()) {
             balancer.listeners().forEach(listener -> listener.succeeded(instance()));
         }
     }
 
-    /** The instance did not answer, or answered that it cannot serve. */
+    /** Reports that the instance did not respond, or responded that it cannot serve requests. */
     public void failed() {
         if (end()) {
             balancer.listeners().forEach(listener -> listener.failed(instance()));
@@ -75,11 +75,10 @@ public final class Choice implements AutoCloseable {
     }
 
     /**
-     * Chooses an instance that this call has not been tried on, neither here nor before, by way of {@code another} or of
-     * {@link Balancer#choose(Set)}. Says nothing of this one: whether it failed, or is to be overtaken, is for the caller to
-     * say.
+     * Chooses an instance that this call has not tried yet, for a retry or a hedged request. Does not complete this choice: the caller must
+     * still report its result or close it.
      *
-     * @throws NoInstanceException if there is no other one
+     * @throws NoInstanceException if no untried instance is left
      */
     public Choice another() {
         Set<InstanceKey> tried = new HashSet<>(triedBefore);
@@ -87,7 +86,7 @@ public final class Choice implements AutoCloseable {
         return balancer.choose(tried);
     }
 
-    /** Ends the call, without a word on how it went if there was none. */
+    /** Stops counting the call as in flight, without reporting a result. Has no effect if a result was already reported. */
     @Override
     public void close() {
         end();

@@ -5,21 +5,19 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Looks at two candidates and takes the one with fewer calls in flight for its weight: the power of two random choices
- * (Mitzenmacher, 2001), which comes close to looking at all of them at the cost of looking at two.
+ * Samples two candidates and picks the one with fewer in-flight calls per weight. This is the power of two random choices (Mitzenmacher,
+ * 2001), which is nearly as good as comparing all candidates.
  *
- * <p>The two are different, and each is drawn by weight. The second takes the call if, with it, it is no busier than the first
- * is without it; so what is taken is never busier than the other by a call or more, and with equal weights never busier at all.
- * While nothing is in flight the first always takes it, so that the shares are those of the weights; a rule that compared what
- * both would have with the call would then leave nothing to the lighter ones.
+ * <p>The two are distinct and drawn by weight. The second wins if its load with the new call is at most that of the first without it. The
+ * winner is therefore never busier than the other by a whole call, and with equal weights never busier at all. While nothing is in flight
+ * the first always wins, so traffic follows the weights; comparing both loads with the new call would starve the lighter candidates.
  *
- * <p>Short lists are not looked through whole: because the two are different, an instance that hangs gets no call while all
- * others have fewer in flight, however short the list is.
+ * <p>Short lists need no full scan: the two samples are distinct, so a hung instance gets no call while all others have fewer in flight.
  */
 final class LeastOutstanding implements Picker {
 
     private final List<Candidate> candidates;
-    private final long[] ends; // of each candidate's stretch in 0..total, which is as long as its weight
+    private final long[] ends; // cumulative weights: the end of each candidate's interval in 0..total
     private final long total;
     private final RandomGenerator random;
 
@@ -45,14 +43,14 @@ final class LeastOutstanding implements Picker {
         return lessBusy(candidates.get(first), candidates.get(second));
     }
 
-    /** The second when it is less busy than the first by a call of its own or more, otherwise the first. */
+    /** Returns {@code second} if its weighted load with one more call is at most that of {@code first}, and {@code first} otherwise. */
     static Candidate lessBusy(Candidate first, Candidate second) {
         long secondWithIt = (second.outstanding() + 1L) * first.weight();
         long firstWithout = (long) first.outstanding() * second.weight();
         return secondWithIt <= firstWithout ? second : first;
     }
 
-    /** One that is not the first, by weight: drawn from the line without the first one's stretch. */
+    /** Draws a candidate index other than {@code first} by weight, by skipping the weight interval of {@code first}. */
     private int other(int first) {
         long weight = candidates.get(first).weight();
         long point = random.nextLong(total - weight);

@@ -4,18 +4,18 @@ import io.serviceregistry.client.Instance;
 import java.util.List;
 
 /**
- * Of the healthy instances those to call while the registry holds the service. It keeps lapsed instances in its answers when the network
- * is more likely to blame than they; but some may be dead, and the living are known to be well.
+ * Prefers instances with a valid lease while a service is in self-preservation. The registry then reports expired instances as healthy,
+ * because a network failure is the likely cause, but some of them may really be dead.
  *
- * <p>So the living are called alone, as long as each then takes no more than {@value #MOST_TIMES} times its share: a quarter of all. With
- * fewer, calls go round all, the held ones too: one that lives would not bear the calls of nineteen.
+ * <p>Only instances with a valid lease are called if each then gets at most {@value #MOST_TIMES} times its normal load, that is, if they
+ * are at least a quarter of the healthy ones. Otherwise all are called, so that a few survivors are not overloaded.
  */
 final class LivingFirst {
     private static final int MOST_TIMES = 4;
 
     private LivingFirst() {}
 
-    /** Those to call, in the order they had. */
+    /** Returns the healthy instances that should receive calls, in their original order. */
     static List<Instance> of(List<Instance> healthy) {
         List<Instance> living =
                 healthy.stream().filter(instance -> !instance.held()).toList();

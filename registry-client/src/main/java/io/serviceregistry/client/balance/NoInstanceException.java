@@ -7,11 +7,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * There is no instance to call, or none that has not been tried; the message tells what is known and what each stage decided.
- * No call was made.
+ * Thrown if a load balancer has no instance to choose, or none that has not been tried. No call was made. The message describes the
+ * snapshot and the result of each stage.
  *
- * <p>Not a {@link io.serviceregistry.client.RegistryException}: no call to the registry failed, and to ask the registry again
- * would not help.
+ * <p>This is not a {@link io.serviceregistry.client.RegistryException}, because no call to the registry failed and repeating one would not
+ * help.
  */
 public final class NoInstanceException extends RuntimeException {
 
@@ -29,17 +29,20 @@ public final class NoInstanceException extends RuntimeException {
         this.tried = tried;
     }
 
-    /** Where the knowledge of the service is from; with NONE nothing is known yet, and waiting may help. */
+    /** Returns the origin of the balancer's snapshot. {@code NONE} means that no data has been loaded yet, so waiting may help. */
     public ServiceSnapshot.Source source() {
         return source;
     }
 
-    /** Why no instance is healthy; empty when some are but were tried or left out, and when it is not known. */
+    /**
+     * Returns the reason why no instance is healthy. Empty if the reason is unknown, or if healthy instances were all tried or filtered
+     * out.
+     */
     public Optional<EmptyReason> whyNoneHealthy() {
         return Optional.ofNullable(whyNoneHealthy);
     }
 
-    /** How many instances the caller had tried already. */
+    /** Returns the number of instances that the caller had already tried. */
     public int tried() {
         return tried;
     }

@@ -11,56 +11,55 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Leaves out instances whose calls fail, whatever the registry thinks of them: it hears an instance's own heartbeat, while the
- * caller sees whether it answers. Passive outlier detection, as in Envoy and gRPC (proposal A50), by consecutive failures.
+ * A load balancer stage that temporarily ejects instances whose calls fail. The registry sees only an instance's heartbeats, whereas the
+ * caller sees whether it responds. This is passive outlier detection by consecutive failures, as in Envoy and gRPC (proposal A50).
  *
- * <p>So many failures in a row eject a registration for a time. Afterwards it is back on probation: the first call that ends
- * decides, a failure ejects it for twice as long, a success makes all forgotten. Nothing holds back the calls that begin
- * before the first one ends. A success also counts when it comes from a call that began before the ejection. A new
- * registration of the same instance starts clean.
+ * <p>After the configured number of consecutive failures, an instance is ejected for a time and then returns on probation. The first call
+ * to complete decides: a failure ejects it for twice as long, and a success clears its history. Calls are not limited during probation. A
+ * success also counts if its call started before the ejection. A new registration of the instance starts without history.
  *
- * <p>However many fail, no more than a share is left out, and never all; then those stay out whose time ends last. When
- * everything fails, the fault is more likely the caller's own.
+ * <p>At most {@link OutlierLimits#maxShare} of the instances are ejected, and never all, because the caller itself is probably at fault if
+ * everything fails. If more qualify, those whose ejection ends last are excluded.
  *
- * <p>Remembers only registrations that failed after they last succeeded, and of those only the ones that it is shown; others
- * it forgets as soon as their time is over. One for each balancer, since it forgets what that balancer does not see.
+ * <p>State is kept only for registrations that have failed since their last success. It is dropped once the instance is absent from the
+ * input and its ejection has ended, so each balancer needs its own {@code OutlierEjection}.
  *
- * <p>Thread-safe. While nothing fails, a call costs no lock and no look at the clock.
+ * <p>This class is thread-safe. While no call fails, it takes no lock and does not read the clock.
  */
 public final class OutlierEjection implements Stage, CallListener {
 
-    /** The verdict when none is left out. */
+    /** The {@link Selection#verdict} if no instance is ejected. */
     public static final String NONE_EJECTED = "none ejected";
 
-    /** The verdict when some are left out. */
+    /** The {@link Selection#verdict} if at least one instance is ejected. */
     public static final String EJECTED = "ejected";
 
     private final OutlierLimits limits;
     private final LongSupplier nanoTime;
 
-    private final Map<RegistrationId, Standing> standings = new ConcurrentHashMap<>(); // changed under the lock only
+    private final Map<RegistrationId, Standing> standings = new ConcurrentHashMap<>(); // modified only under the lock
     private volatile List<Instance> ejected = List.of();
     private final AtomicLong epoch = new AtomicLong();
     private volatile boolean someOut;
-    private volatile long nextReturnNanos; // means something while someOut
+    private volatile long nextReturnNanos; // valid only while an instance is ejected
 
-    /** With these limits, by a clock of monotonic nanoseconds such as {@code System::nanoTime}. */
+    /** Creates an outlier ejection stage with the given limits and monotonic nanosecond clock, such as {@code System::nanoTime}. */
     public OutlierEjection(OutlierLimits limits, LongSupplier nanoTime) {
         this.limits = limits;
         this.nanoTime = nanoTime;
     }
 
-    /** With {@link OutlierLimits#DEFAULT}, by the clock of the JVM. */
+    /** Returns a new outlier ejection stage with {@link OutlierLimits#DEFAULT} and the system clock. */
     public static OutlierEjection defaults() {
         return of(OutlierLimits.DEFAULT);
     }
 
-    /** With these limits, by the clock of the JVM. */
+    /** Returns a new outlier ejection stage with the given limits and the system clock. */
     public static OutlierEjection of(OutlierLimits limits) {
         return new OutlierEjection(limits, System::nanoTime);
     }
 
-    /** Those that were left out when the instances were last looked at. */
+    /** Returns the instances that the most recent selection ejected. */
     public List<Instance> ejected() {
         return ejected;
     }
@@ -114,12 +113,12 @@ public final class OutlierEjection implements Stage, CallListener {
                 ejected.size() + " of the " + out.size() + " that fail, among " + instances.size());
     }
 
-    /** Also notices that an ejection's time is over. */
+    /** Returns the current epoch, after advancing it if an ejection has ended. */
     @Override
     public long epoch() {
         if (someoneReturns()) {
             synchronized (this) {
-                if (someoneReturns()) { // and no other thread has noticed
+                if (someoneReturns()) { // rechecked under the lock
                     lookAgain(nanoTime.getAsLong());
                 }
             }
@@ -127,7 +126,7 @@ public final class OutlierEjection implements Stage, CallListener {
         return epoch.get();
     }
 
-    /** How many registrations it remembers. */
+    /** Returns the number of registrations that have a failure history. */
     int remembered() {
         return standings.size();
     }
@@ -136,7 +135,7 @@ public final class OutlierEjection implements Stage, CallListener {
         return someOut && nanoTime.getAsLong() - nextReturnNanos >= 0;
     }
 
-    /** Who is out has changed: the instances are to be selected anew, and again when the next one returns. */
+    /** Advances the epoch because the set of ejected instances has changed, and computes when the next ejection ends. */
     private void lookAgain(long nowNanos) {
         long untilReturn = Long.MAX_VALUE;
         for (Standing standing : standings.values()) {

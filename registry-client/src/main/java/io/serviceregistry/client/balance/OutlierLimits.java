@@ -4,21 +4,21 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * When {@link OutlierEjection} leaves an instance out, for how long, and how many at most.
+ * The thresholds and limits of {@link OutlierEjection}.
  *
- * @param consecutiveFailures so many failed calls in a row eject it, 1 or more
- * @param base how long the first time
- * @param longest the longest; each time in a row is twice as long as the one before, up to this
- * @param maxShare the largest share of the instances that is left out at the same time, 0 to 1; one always stays
+ * @param consecutiveFailures the number of consecutive failed calls that ejects an instance, at least 1
+ * @param base the duration of the first ejection
+ * @param longest the maximum duration of an ejection, at most one day; each consecutive ejection doubles the duration up to this limit
+ * @param maxShare the maximum fraction of instances that are ejected at once, 0 to 1; at least one instance always remains
  */
 public record OutlierLimits(int consecutiveFailures, Duration base, Duration longest, double maxShare) {
 
-    private static final int MAX_DOUBLINGS = 30; // keeps the shift far from overflow
-    private static final Duration MAX_TIME = Duration.ofDays(1); // longer is for operators: overrides
+    private static final int MAX_DOUBLINGS = 30; // prevents an overflow of the shift
+    private static final Duration MAX_TIME = Duration.ofDays(1); // for longer, use a status override
 
     /**
-     * Five in a row, ten seconds up to five minutes, half of the instances: Envoy's figures, but for the share, which is a tenth
-     * there. In a service of three that would never leave one out.
+     * The default limits: five consecutive failures eject an instance for 10 s, doubling up to 5 min, and at most half of the instances are
+     * ejected. They are modeled on Envoy's, but its limit of 10% would never eject an instance of a service with three.
      */
     public static final OutlierLimits DEFAULT =
             new OutlierLimits(5, Duration.ofSeconds(10), Duration.ofMinutes(5), 0.5);
@@ -38,22 +38,22 @@ public record OutlierLimits(int consecutiveFailures, Duration base, Duration lon
         }
     }
 
-    /** With so many failed calls in a row. */
+    /** Returns a copy of these limits that ejects an instance after the given number of consecutive failures. */
     public OutlierLimits withConsecutiveFailures(int consecutiveFailures) {
         return new OutlierLimits(consecutiveFailures, base, longest, maxShare);
     }
 
-    /** With these times. */
+    /** Returns a copy of these limits with the given first and maximum ejection durations. */
     public OutlierLimits withTimes(Duration base, Duration longest) {
         return new OutlierLimits(consecutiveFailures, base, longest, maxShare);
     }
 
-    /** With this share. */
+    /** Returns a copy of these limits with the given maximum fraction of ejected instances. */
     public OutlierLimits withMaxShare(double maxShare) {
         return new OutlierLimits(consecutiveFailures, base, longest, maxShare);
     }
 
-    /** How long the ejection with this number lasts, counted from 1. */
+    /** Returns the duration of the n-th consecutive ejection, counting from 1. */
     long ejectionNanos(int number) {
         int doublings = Math.min(number - 1, MAX_DOUBLINGS);
         long time = base.toNanos() << doublings;
@@ -61,7 +61,7 @@ public record OutlierLimits(int consecutiveFailures, Duration base, Duration lon
         return overflowed ? longest.toNanos() : Math.min(longest.toNanos(), time);
     }
 
-    /** How many of so many instances may be left out. */
+    /** Returns how many of the given number of instances may be ejected at once. */
     int most(int instances) {
         return Math.max(0, Math.min((int) (instances * maxShare), instances - 1));
     }

@@ -5,32 +5,32 @@ import io.serviceregistry.client.ReportedStatus;
 import java.util.List;
 
 /**
- * The healthy instances, the living first ({@link LivingFirst}); and in a panic, when too few are healthy, all that could still answer. Statuses can be wrong: a check
- * that depends on something shared takes down every instance at once, and then a call that may fail is better than none.
+ * A load balancer stage that keeps the healthy instances or, if too few are healthy, enters panic mode and keeps all that might still
+ * respond. Statuses can be wrong: a health check on a shared dependency takes all instances down at once, and then a call that may fail is
+ * better than none. During self-preservation, instances with a valid lease are preferred over expired ones.
  *
- * <p>An instance that is not healthy could still answer if it is DOWN, LAPSED or UNRECOGNIZED and nobody meant it to be left
- * alone. Never called are those that are, or were when they lapsed, STARTING, DRAINING or OUT_OF_SERVICE, and those on
- * which an operator put an override, DOWN included. They count for nothing here, so draining half of a service is no panic.
+ * <p>An unhealthy instance might still respond if it is DOWN, LAPSED or UNRECOGNIZED and was not taken out on purpose. An instance is never
+ * called if it is STARTING, DRAINING or OUT_OF_SERVICE, was so when its lease expired, or has any status override. Such instances do not
+ * count toward the threshold, so draining half of a service causes no panic.
  *
- * <p>The default is to panic only when no instance is healthy. Envoy panics below a half, for it fears that its picture of
- * health is wrong. Here the registry already goes on naming lapsed instances as healthy when many lapse at once, so that those
- * which are not healthy most likely are not; and in a service of three of which two have crashed, a limit of a half would send
- * two calls of three to the dead.
+ * <p>By default the rule panics only if no instance is healthy. Envoy panics below 50%, because it distrusts its health data. This registry
+ * already reports expired instances as healthy after a mass expiry, so unhealthy ones most likely are unhealthy. With a threshold of 50%, a
+ * service with two of three instances crashed would send two thirds of its calls to them.
  *
- * <p>A pure function, so it serves without a balancer as well: {@code PanicRule.DEFAULT.select(snapshot.all())}.
+ * <p>The rule is a pure function, and also works without a balancer: {@code PanicRule.DEFAULT.select(snapshot.all())}.
  *
- * @param below panics when the share of healthy instances among those that could answer is less than this, 0 to 1; 0 means only
- *     when none is healthy, 1 whenever one is not
+ * @param below the panic threshold, 0 to 1, as the fraction of healthy instances among those that might respond. 0 panics only if none is
+ *     healthy, and 1 if any is unhealthy
  */
 public record PanicRule(double below) implements Stage {
 
-    /** The verdict when only healthy instances are called. */
+    /** The {@link Selection#verdict} if only healthy instances are called. */
     public static final String HEALTHY = "healthy";
 
-    /** The verdict when all that could answer are called. */
+    /** The {@link Selection#verdict} in panic mode, in which unhealthy instances are called too. */
     public static final String PANIC = "panic";
 
-    /** Panics only when no instance is healthy. */
+    /** The default rule, which enters panic mode only if no instance is healthy. */
     public static final PanicRule DEFAULT = new PanicRule(0);
 
     public PanicRule {
@@ -39,7 +39,7 @@ public record PanicRule(double below) implements Stage {
         }
     }
 
-    /** Never panics: the healthy instances, also when there is none. */
+    /** Returns a stage without panic mode, which keeps only healthy instances even if that leaves none. */
     public static Stage never() {
         return instances -> healthy(instances, healthyOf(instances), instances.size());
     }
@@ -60,7 +60,7 @@ public record PanicRule(double below) implements Stage {
                         + (healthy.isEmpty() ? "" : ", a share below " + below));
     }
 
-    /** Whether it makes sense to call the instance when there is nothing better. */
+    /** Returns true if the instance may be called in panic mode: it is healthy, or it is unhealthy but was not taken out on purpose. */
     public static boolean couldAnswer(Instance instance) {
         return instance.healthy() || (isUnwell(instance) && !isMeantToBeLeftAlone(instance));
     }
@@ -72,7 +72,7 @@ public record PanicRule(double below) implements Stage {
         };
     }
 
-    /** A lapse hides what was said before it, in the status alone. */
+    /** Checks the reported status and the override, because the effective status of an expired instance hides both. */
     private static boolean isMeantToBeLeftAlone(Instance instance) {
         ReportedStatus reported = instance.spec().status();
         return instance.override() != null

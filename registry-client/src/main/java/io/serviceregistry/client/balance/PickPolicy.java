@@ -3,16 +3,16 @@ package io.serviceregistry.client.balance;
 import java.util.List;
 
 /**
- * How one of the candidates is chosen for a call; {@link Policies} has those that come with the library.
+ * A load balancing algorithm that picks one of the candidates for each call. {@link Policies} provides the built-in ones.
  *
- * <p>A policy makes a {@link Picker} whenever the candidates change. So what depends on the list, such as the sum of its
- * weights, is worked out once for a list and not for each call, and no picker has to notice that its list has changed.
+ * <p>A policy creates a new {@link Picker} whenever the candidates change. Values that depend on the list, such as the sum of the weights,
+ * are thus computed once per list, and a picker never has to detect changes.
  *
- * <p>Thread-safe. One policy may serve several balancers, so what is particular to a list belongs in the picker.
+ * <p>Implementations must be thread-safe. Several balancers may share a policy, so per-list state belongs in the picker.
  */
 @FunctionalInterface
 public interface PickPolicy {
 
-    /** A picker over these candidates, which are never none. The list does not change. */
+    /** Returns a picker for the given candidates. The list is never empty and never changes. */
     Picker over(List<Candidate> candidates);
 }

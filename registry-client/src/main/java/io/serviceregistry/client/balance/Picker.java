@@ -1,9 +1,9 @@
 package io.serviceregistry.client.balance;
 
-/** Picks one of the candidates it was made for. Thread-safe, and quick: every call passes here. */
+/** Picks one instance from a fixed list of candidates. Invoked for every call, so implementations must be fast and thread-safe. */
 @FunctionalInterface
 public interface Picker {
 
-    /** The candidate for the next call. */
+    /** Returns the candidate that should receive the next call. */
     Candidate pick();
 }

@@ -4,59 +4,59 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * The policies that come with the library.
+ * The built-in load balancing policies.
  *
- * <p>All begin at random. Processes that start together, or hear of a change together, would otherwise all call the same
- * instance first. A generator that is handed in must be thread-safe when the balancer is used by several threads.
+ * <p>Every policy starts at a random position. Otherwise, processes that start or receive a change together would all call the same
+ * instance first. A random generator passed to these methods must be thread-safe if several threads use the balancer.
  */
 public final class Policies {
 
-    /** Of the thread that asks, so that threads do not wait for each other. */
+    /** Delegates to the calling thread's random generator, to avoid contention. */
     private static final RandomGenerator OF_THE_THREAD =
             () -> ThreadLocalRandom.current().nextLong();
 
     private Policies() {}
 
-    /** One after the other, whatever their weights: while the candidates stay the same, all get the same number of calls. */
+    /** Returns a round-robin policy that ignores weights. While the candidates are unchanged, each receives the same number of calls. */
     public static PickPolicy roundRobin() {
         return roundRobin(OF_THE_THREAD);
     }
 
-    /** The same, beginning as {@code random} would have it. */
+    /** Returns a {@linkplain #roundRobin() round-robin policy} that draws its starting position from the given generator. */
     public static PickPolicy roundRobin(RandomGenerator random) {
         return candidates -> new RoundRobin(candidates, random.nextInt(candidates.size()));
     }
 
-    /** Any of them, whatever their weights. */
+    /** Returns a policy that picks a candidate uniformly at random, ignoring weights. */
     public static PickPolicy random() {
         return random(OF_THE_THREAD);
     }
 
-    /** The same, as {@code random} would have it. */
+    /** Returns a policy that picks a candidate uniformly at random with the given generator. */
     public static PickPolicy random(RandomGenerator random) {
         return candidates -> () -> candidates.get(random.nextInt(candidates.size()));
     }
 
-    /** In turns, each as often as its weight says: {@link WeightedRoundRobin}. */
+    /** Returns a weighted round-robin policy, which spreads calls evenly and in proportion to the weights of the instances. */
     public static PickPolicy weighted() {
         return weighted(OF_THE_THREAD);
     }
 
-    /** The same, beginning as {@code random} would have it. */
+    /** Returns a {@linkplain #weighted() weighted round-robin policy} that draws its starting position from the given generator. */
     public static PickPolicy weighted(RandomGenerator random) {
         return candidates -> new WeightedRoundRobin(candidates, random);
     }
 
     /**
-     * The less busy of two that are chosen at random, by weight: {@link LeastOutstanding}. For calls of which some take much
-     * longer than others, and for instances of which some are slower: what is slow, or hangs, has more in flight and gets less.
-     * An instance that fails at once has little in flight and gets more, so add {@link OutlierEjection}.
+     * Returns a policy that samples two candidates by weight and picks the one with fewer in-flight calls (power of two choices). It suits
+     * calls or instances of uneven speed, because a slow or hung instance accumulates calls and then receives fewer. An instance that fails
+     * fast attracts more calls, so combine this policy with {@link OutlierEjection}.
      */
     public static PickPolicy leastOutstanding() {
         return leastOutstanding(OF_THE_THREAD);
     }
 
-    /** The same, as {@code random} would have it. */
+    /** Returns a {@linkplain #leastOutstanding() least-outstanding-calls policy} that samples with the given generator. */
     public static PickPolicy leastOutstanding(RandomGenerator random) {
         return candidates -> new LeastOutstanding(candidates, random);
     }

@@ -4,10 +4,8 @@ import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 
 /**
- * One registration of an instance. What was learned of it does not hold for the next: that is another process.
- *
- * @param key the instance
- * @param leaseId its lease
+ * Identifies one registration of an instance by key and lease id. Call statistics do not carry over to the next registration, because that
+ * is usually a new process.
  */
 record RegistrationId(InstanceKey key, long leaseId) {
 

@@ -3,11 +3,11 @@ package io.serviceregistry.client.balance;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One candidate after the other. Threads share the turns, so whoever picks, any two differ by one pick at most. */
+/** Picks the candidates in rotation. All threads share one counter, so the pick counts of any two candidates differ by at most one. */
 final class RoundRobin implements Picker {
 
     private final List<Candidate> candidates;
-    private final AtomicLong next; // never overflows: at a billion calls a second it lasts for centuries
+    private final AtomicLong next; // does not overflow for centuries at a billion calls per second
 
     RoundRobin(List<Candidate> candidates, int first) {
         this.candidates = candidates;

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a stage left to choose from, and why.
+ * The result of one load balancer {@link Stage}: the remaining instances and the reason.
  *
- * @param instances those that are left, in the order they had
- * @param verdict what the stage decided, in a word or two that stay the same, for metrics and alarms
- * @param detail the numbers behind it, for people
+ * @param instances the remaining instances, in their original order
+ * @param verdict a short, stable label of the decision, for metrics and alerts
+ * @param detail a human-readable explanation with the numbers behind the decision
  */
 public record Selection(List<Instance> instances, String verdict, String detail) {
 
@@ -19,7 +19,7 @@ public record Selection(List<Instance> instances, String verdict, String detail)
         Objects.requireNonNull(detail, "detail");
     }
 
-    /** As logs show it: with the number of instances in place of these. */
+    /** Returns a summary for logs, with the number of instances instead of the instances. */
     @Override
     public String toString() {
         return verdict + ", leaving " + instances.size() + ": " + detail;

@@ -7,14 +7,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a balancer works out once, and uses for every call until the snapshot or an epoch of a stage changes. Immutable, but for
- * the turns of the picker.
+ * The cached result of a balancer's stages, reused for every call until the snapshot or the epoch of a stage changes. Immutable except for
+ * the state of the picker.
  *
- * @param snapshot what it was worked out from
- * @param epoch the sum of the stages' epochs at the time; since each of these only grows, it changes when any of them does
- * @param selections what each stage decided
- * @param candidates what the last stage left
- * @param picker picks from the candidates; null when there are none
+ * @param snapshot the snapshot from which the result was computed
+ * @param epoch the sum of the stages' epochs at that time; epochs only grow, so the sum changes if any of them does
+ * @param selections the result of each stage
+ * @param candidates the instances that passed the last stage
+ * @param picker the picker over the candidates, or null if there are none
  */
 record Shortlist(
         ServiceSnapshot snapshot,
@@ -23,12 +23,12 @@ record Shortlist(
         List<Candidate> candidates,
         @Nullable Picker picker) {
 
-    /** Whether it still holds. */
+    /** Returns true if this result was computed from the given snapshot and epoch. */
     boolean isOf(ServiceSnapshot current, long currentEpoch) {
         return snapshot == current && epoch == currentEpoch;
     }
 
-    /** The candidates that have not been tried. */
+    /** Returns the candidates that are not in {@code tried}. */
     List<Candidate> candidatesBut(Set<InstanceKey> tried) {
         return candidates.stream()
                 .filter(candidate -> !tried.contains(candidate.instance().key()))

@@ -4,21 +4,20 @@ import io.serviceregistry.client.Instance;
 import java.util.List;
 
 /**
- * One step from all instances of a service to those that calls go to. Stages follow each other, each with what the one before
- * it left.
+ * A filter in the pipeline of a {@link Balancer}. Each stage receives the instances that the previous stage kept.
  *
- * <p>A stage is asked again only when the snapshot changes, or the {@link #epoch} of some stage does, rather than for each
- * call. Thread-safe; a balancer asks from the thread that is about to call, one thread at a time.
+ * <p>A stage does not run for every call, but only if the snapshot or the {@link #epoch} of any stage has changed. A balancer runs its
+ * stages on the calling threads, one thread at a time. Implementations must be thread-safe.
  */
 @FunctionalInterface
 public interface Stage {
 
-    /** Those of the instances that may be called; of none, none. */
+    /** Returns the subset of the instances that may be called, with the reason. An empty input yields an empty selection. */
     Selection select(List<Instance> instances);
 
     /**
-     * Grows whenever the same instances might be answered differently than before; never goes back. Asked before every call, so
-     * it must be quick. A stage that is a function of the list, as most are, leaves it at 0.
+     * Returns a counter that increases whenever {@link #select} may return a different result for the same input, and never decreases. It
+     * is read before every call, so it must be fast. The default of 0 suits a stateless stage.
      */
     default long epoch() {
         return 0;

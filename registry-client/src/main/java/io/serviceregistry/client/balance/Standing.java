@@ -1,28 +1,28 @@
 package io.serviceregistry.client.balance;
 
 /**
- * What the calls to one registration, since the last that succeeded, came to. Immutable.
+ * The immutable failure history of one registration since its last successful call, for outlier ejection.
  *
  * <pre>
- * counting --failure, enough in a row--> out --its time is over--> on probation --failure--> out, twice as long
- * any --success--> forgotten
+ * counting --enough consecutive failures--> ejected --ejection ends--> on probation --failure--> ejected for twice as long
+ * any state --success--> history cleared
  * </pre>
  *
- * @param failures how many failed in a row, while counting
- * @param ejections how many times in a row it was ejected; 0 while counting
- * @param untilNanos when the last ejection ends, in monotonic time
+ * @param failures the number of consecutive failures before the first ejection
+ * @param ejections the number of consecutive ejections, or 0 before the first
+ * @param untilNanos the monotonic time at which the last ejection ends
  */
 record Standing(int failures, int ejections, long untilNanos) {
 
-    /** Nothing is held against it. */
+    /** The state of a registration without recent failures. */
     static final Standing CLEAN = new Standing(0, 0, 0);
 
-    /** Whether it is ejected at this time; whether it is left out depends on how many others are. */
+    /** Returns true if the ejection is in effect at the given time. The instance may still be called if too many others are ejected. */
     boolean isOut(long nowNanos) {
         return ejections > 0 && nowNanos - untilNanos < 0;
     }
 
-    /** After one more failure. Those of an ejected one are of calls that began before, and prove nothing new. */
+    /** Returns the state after one more failed call. Failures during an ejection are ignored, because those calls started before it. */
     Standing failed(long nowNanos, OutlierLimits limits) {
         if (isOut(nowNanos)) {
             return this;

@@ -5,25 +5,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
- * Round robin in which a candidate sits out rounds, the more the lighter it is, and evenly spread: a candidate of weight
- * {@code w} beside a heaviest one of weight {@code max} takes part in {@code w} of any {@code max} rounds in a row, and in any
- * number of rounds {@code r} in {@code r * w / max}, rounded up or down.
+ * Picks candidates by weighted round robin, in which lighter candidates skip evenly spaced rounds. If the largest weight is {@code max}, a
+ * candidate of weight {@code w} takes part in {@code w} of any {@code max} consecutive rounds, and in {@code r * w / max} of any {@code r},
+ * rounded up or down.
  *
- * <p>This is the static stride scheduler of gRPC's {@code weighted_round_robin} (proposal A58), with the weights as they are
- * in place of weights scaled to 16 bits. It was preferred to nginx's smooth weighted round robin, whose spread is as even,
- * because that changes the state of every candidate at every pick and so needs a lock; here threads share a counter. It was
- * preferred to choosing at random by weight because a client that makes ten calls a minute would see its shares only after
- * hours.
+ * <p>This is the static stride scheduler of gRPC's {@code weighted_round_robin} (proposal A58), without scaling the weights to 16 bits.
+ * Threads share only a counter. The smooth weighted round robin of nginx is equally even, but updates every candidate on each pick and so
+ * needs a lock. Weighted random choice would take hours to converge for a client that makes ten calls a minute.
  *
- * <p>A pick passes over {@code max / mean weight} candidates on average, and never over more than all of them, since the
- * heaviest sits out no round.
+ * <p>A pick examines {@code max / mean weight} candidates on average, and at most all of them, because the heaviest never skips a round.
  *
- * <p>A new list begins at a random place in its rounds. If it began at the first, light candidates would get nothing from
- * lists that change often.
+ * <p>Each picker starts at a random round. Otherwise light candidates would starve if the list changes often.
  */
 final class WeightedRoundRobin implements Picker {
 
-    /** Sets the candidates apart, so that those of equal weight do not sit out the same rounds: the golden ratio's part. */
+    /** The fractional part of the golden ratio. Staggers the candidates, so that those of equal weight do not skip the same rounds. */
     private static final double APART = 0.618_033_988_749_895;
 
     private final List<Candidate> candidates;
@@ -53,7 +49,7 @@ final class WeightedRoundRobin implements Picker {
         }
     }
 
-    /** Whether {@code weight / heaviest} of a round, added up over the rounds, reaches a whole number in this one. */
+    /** Returns true if a credit of {@code weight / heaviest} per round reaches the next whole number in this round. */
     private boolean takesPart(long weight, long round, long offset) {
         return (weight * round + offset) % heaviest >= heaviest - weight;
     }

@@ -5,27 +5,26 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The instances of the caller's zone while enough of them are there, otherwise those of all zones.
+ * A load balancer stage that keeps only the instances in the caller's zone if enough of them are healthy, and all instances otherwise.
  *
- * <p>It is all or nothing, and knows nothing of how many callers a zone has: a zone with many callers and few instances gives
- * these more than their share. Let {@code minInZone} be the number that can carry the calls of the zone. With fewer, calls
- * spread evenly over every zone, which no part of the service feels much; sending only the excess elsewhere would need to know
- * what other callers do.
+ * <p>The decision is all or nothing, and ignores the number of callers per zone, so a zone with many callers and few instances gets more
+ * load per instance. Set {@code minInZone} to the number of instances that can carry the zone's load. Below that, calls spread evenly over
+ * all zones, which adds little load to each instance. Spilling only the excess would require knowing the load from other callers.
  *
- * <p>A pure function, so it serves without a balancer as well.
+ * <p>The stage is a pure function, and also works without a balancer.
  *
- * @param zone the caller's zone; empty means none, and then nothing is preferred
- * @param minInZone how many healthy instances of the zone are enough, 1 or more
+ * @param zone the caller's zone, or empty for no preference
+ * @param minInZone the minimum number of healthy instances in the zone, at least 1
  */
 public record ZonePreference(String zone, int minInZone) implements Stage {
 
-    /** The verdict when calls stay in the zone. */
+    /** The {@link Selection#verdict} if calls stay in the caller's zone. */
     public static final String IN_ZONE = "in zone";
 
-    /** The verdict when calls go to all zones, because too few instances are in the caller's. */
+    /** The {@link Selection#verdict} if calls go to all zones, because the caller's zone has too few healthy instances. */
     public static final String SPILL_OVER = "spill-over";
 
-    /** The verdict when the caller has no zone. */
+    /** The {@link Selection#verdict} if the caller has no zone. */
     public static final String NO_ZONE = "no zone";
 
     public ZonePreference {
@@ -35,12 +34,12 @@ public record ZonePreference(String zone, int minInZone) implements Stage {
         }
     }
 
-    /** Stays in the zone while one healthy instance is there. */
+    /** Returns a preference that keeps calls in the given zone while it has at least one healthy instance. */
     public static ZonePreference of(String zone) {
         return new ZonePreference(zone, 1);
     }
 
-    /** Stays in the zone while so many healthy instances are there. */
+    /** Returns a copy of this preference that requires the given number of healthy instances in the zone. */
     public ZonePreference withMinInZone(int minInZone) {
         return new ZonePreference(zone, minInZone);
     }

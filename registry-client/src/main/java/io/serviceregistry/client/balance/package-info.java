@@ -1,9 +1,9 @@
 /**
- * Choosing the instance that takes a call, in the process that makes the call.
+ * Client-side load balancing: chooses the service instance for each call.
  *
- * <p>{@link io.serviceregistry.client.balance.Balancer} puts the parts together: stages narrow what is known of a service to
- * candidates, a policy picks one of them for each call. Each part works by itself as well, and any of them may be an
- * application's own; nothing here knows how the call is made, and nothing here makes it again.
+ * <p>{@link io.serviceregistry.client.balance.Balancer} filters the instances of a service through stages, and a policy picks one of the
+ * remaining candidates. Each part also works on its own and can be replaced by the application. The package is independent of the
+ * transport, and neither makes nor retries calls.
  */
 @NullMarked
 package io.serviceregistry.client.balance;

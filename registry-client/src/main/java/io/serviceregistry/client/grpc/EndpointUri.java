@@ -7,13 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the address of an endpoint says, read as the registry reads it: both are tried on the same table of cases.
+ * The scheme, host and port of an endpoint URI, parsed by the same rules as on the server. Both parsers share one table of test cases.
  *
- * <p>{@link java.net.URI} alone would not do: it knows no host in {@code http://my_service:80}, and such names are common.
+ * <p>{@link java.net.URI} is not sufficient, because it finds no host in common names such as {@code http://my_service:80}.
  *
- * @param scheme in lower case
- * @param host in lower case; an IPv6 address without its brackets
- * @param port the one given, or that of the scheme
+ * @param scheme the scheme in lower case
+ * @param host the host in lower case; an IPv6 address has no brackets
+ * @param port the explicit port, or else the default port of the scheme
  */
 public record EndpointUri(String scheme, String host, int port) {
 
@@ -23,7 +23,7 @@ public record EndpointUri(String scheme, String host, int port) {
             Map.of("http", 80, "ws", 80, "https", 443, "wss", 443, "ftp", 21, "ssh", 22);
     private static final int MAX_PORT = 65_535;
 
-    /** Reads an address; empty when it has no host, or no port and a scheme without one. */
+    /** Parses an endpoint URI. Returns empty if it has no host, an invalid port, or no port and a scheme without a default port. */
     public static Optional<EndpointUri> read(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) {

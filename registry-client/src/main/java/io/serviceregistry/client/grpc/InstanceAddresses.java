@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where instances take gRPC calls, as far as that is known.
+ * The gRPC socket addresses of a list of instances, as far as their host names have been resolved.
  *
- * @param groups all addresses of each instance that has any, in the order of the instances
- * @param awaited whether the host of one is being looked up for the first time
+ * @param groups one address group per resolved instance, in the order of the instances
+ * @param awaited whether the first DNS lookup of any host is still in progress
  */
 record InstanceAddresses(List<EquivalentAddressGroup> groups, boolean awaited) {
 
     private static final Logger log = LoggerFactory.getLogger(InstanceAddresses.class);
 
-    /** Of these instances at their endpoints of that name. Blocks for nothing. */
+    /** Returns the addresses of the instances' endpoints with the given name, using cached DNS results. Never blocks. */
     static InstanceAddresses of(List<Instance> instances, String endpointName, KnownHosts hosts) {
         Map<Instance, EndpointUri> endpoints = new LinkedHashMap<>();
         instances.forEach(

@@ -16,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The addresses of hosts, as far as they are known: who asks is never kept waiting.
+ * A non-blocking cache of the IP addresses of host names.
  *
- * <p>An IP address is known at once. A name is looked up on another thread, which may take ten seconds and more, and there is news
- * when that is done. What is known of a name stays while looking it up fails, and that is tried again. Thread-safe.
+ * <p>IP literals resolve immediately. Names are looked up on other threads, which may take ten seconds or more, and a callback signals the
+ * result. If a lookup fails, the previous addresses stay in use and the lookup is retried. Thread-safe.
  */
 final class KnownHosts implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(KnownHosts.class);
 
-    /** Each takes a thread for as long as a name server is silent. */
+    /** The maximum number of concurrent DNS lookups. Each blocks a thread while a name server is unresponsive. */
     static final int MAX_LOOK_UPS = 16;
 
     private static final Pattern IPV4 = Pattern.compile("[0-9]{1,3}(?:\\.[0-9]{1,3}){3}");
@@ -39,16 +39,16 @@ final class KnownHosts implements AutoCloseable {
     private int workers;
     private boolean closed;
 
-    /** Looks up a name, and blocks meanwhile, as {@link InetAddress#getAllByName} does. */
+    /** A blocking DNS lookup, such as {@link InetAddress#getAllByName}. */
     interface LookUp {
         InetAddress[] addresses(String host) throws UnknownHostException;
     }
 
     /**
-     * What is known of some hosts.
+     * The cached addresses of a set of hosts.
      *
-     * @param addresses of those that have any
-     * @param awaited whether one of them is being looked up for the first time
+     * @param addresses the addresses by host name; unresolved hosts are omitted
+     * @param awaited whether the first lookup of any host is still in progress
      */
     record Answer(Map<String, List<InetAddress>> addresses, boolean awaited) {}
 
@@ -59,11 +59,11 @@ final class KnownHosts implements AutoCloseable {
     }
 
     /**
-     * Knows nobody yet.
+     * Creates an empty host cache.
      *
-     * @param executor runs what blocks
-     * @param later runs what is tried again, after a while, and may do so on a thread that must not block
-     * @param news called when another answer can be had
+     * @param executor runs the blocking lookups
+     * @param later runs retries after a delay, possibly on a thread that must not block
+     * @param news called when the cached addresses have changed or a first lookup has finished
      */
     KnownHosts(LookUp lookUp, Executor executor, Executor later, Runnable news) {
         this.lookUp = lookUp;
@@ -72,14 +72,14 @@ final class KnownHosts implements AutoCloseable {
         this.news = news;
     }
 
-    /** What is known of these; the rest of them follows. All others are forgotten. */
+    /** Returns the cached addresses of the given hosts, starts lookups for new ones, and evicts all other hosts. */
     Answer of(Set<String> names) {
         Answer answer = known(names);
         startWorkers();
         return answer;
     }
 
-    /** Looks up all names again: hosts move. */
+    /** Looks up all cached host names again, because their addresses may have changed. */
     void refresh() {
         synchronized (this) {
             hosts.forEach(this::enqueue);
@@ -87,7 +87,7 @@ final class KnownHosts implements AutoCloseable {
         startWorkers();
     }
 
-    /** Forgets all; there is no more news. */
+    /** Clears the cache and stops further lookups and notifications. */
     @Override
     public synchronized void close() {
         closed = true;
@@ -116,7 +116,7 @@ final class KnownHosts implements AutoCloseable {
 
     private static List<InetAddress> parsed(String address) {
         try {
-            return List.of(InetAddress.getByName(address)); // asks nobody, as it is no name
+            return List.of(InetAddress.getByName(address)); // an IP literal needs no DNS query
         } catch (UnknownHostException e) {
             log.debug("{} is no address", address, e);
             return List.of();
@@ -145,7 +145,7 @@ final class KnownHosts implements AutoCloseable {
             String first = name;
             try {
                 executor.execute(() -> work(first));
-            } catch (RuntimeException | Error e) { // what a pool throws that can start no thread is an error
+            } catch (RuntimeException | Error e) { // a pool that cannot start a thread throws an Error
                 log.debug("{} is looked up later", first, e);
                 dismiss(first);
                 later.execute(this::startWorkers);
@@ -154,7 +154,7 @@ final class KnownHosts implements AutoCloseable {
         }
     }
 
-    /** Takes a name for one more worker, if there may be one. */
+    /** Reserves a lookup worker and returns its first host name, or null if the queue is empty or all workers are busy. */
     private synchronized @Nullable String engage() {
         String name = workers < MAX_LOOK_UPS ? toLookUp.poll() : null;
         workers += name == null ? 0 : 1;
@@ -194,7 +194,9 @@ final class KnownHosts implements AutoCloseable {
         }
     }
 
-    /** Says whether that is news. Name servers change the order of the same addresses from answer to answer. */
+    /**
+     * Stores a lookup result. Returns true if it is the first or the addresses changed, ignoring their order, which name servers rotate.
+     */
     private synchronized boolean learn(String name, List<InetAddress> found) {
         Host host = hosts.get(name);
         if (host == null) {

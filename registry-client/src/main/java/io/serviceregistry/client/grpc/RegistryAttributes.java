@@ -4,18 +4,18 @@ import io.grpc.Attributes;
 import io.serviceregistry.client.InstanceKey;
 
 /**
- * What the addresses of a {@code registry:} target say of their instance, for load balancing policies: attributes of each {@link
- * io.grpc.EquivalentAddressGroup}.
+ * The attributes that the {@code registry:} name resolver sets on each {@link io.grpc.EquivalentAddressGroup}, for use by gRPC load
+ * balancing policies.
  */
 public final class RegistryAttributes {
 
-    /** Which instance it is. */
+    /** The key of the instance to which the address group belongs. */
     public static final Attributes.Key<InstanceKey> INSTANCE = Attributes.Key.create("io.serviceregistry.instance");
 
-    /** The failure domain it is in; absent when it names none. */
+    /** The zone (failure domain) of the instance. Absent if the instance has none. */
     public static final Attributes.Key<String> ZONE = Attributes.Key.create("io.serviceregistry.zone");
 
-    /** Its share of calls relative to its peers, 1 to 1,000,000. */
+    /** The load balancing weight of the instance, 1 to 1,000,000. */
     public static final Attributes.Key<Integer> WEIGHT = Attributes.Key.create("io.serviceregistry.weight");
 
     private RegistryAttributes() {}

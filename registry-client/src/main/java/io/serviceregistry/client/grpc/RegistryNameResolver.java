@@ -26,18 +26,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells one channel the addresses of one service.
+ * A gRPC name resolver that supplies one channel with the addresses of one service.
  *
- * <p>Whenever something may have changed, all is worked out from what the view and {@link KnownHosts} know then, one run at a time,
- * on the executor that gRPC has for what it does not do itself. Nothing is thrown at gRPC, which would give the channel up for good:
- * what goes wrong here becomes the status of calls, and is tried again when gRPC asks again.
+ * <p>After any change, the addresses are recomputed from the service view and {@link KnownHosts}, serially on gRPC's offload executor. No
+ * exception is thrown to gRPC, which would disable the channel permanently. Instead, a failure becomes the status of calls, and is retried
+ * on the next refresh.
  */
 final class RegistryNameResolver extends NameResolver implements ViewListener {
 
-    /** The JVM remembers for ten seconds that a name was not found (networkaddress.cache.negative.ttl). */
+    /** The delay before a failed DNS lookup is retried. The JVM caches failures for ten seconds (networkaddress.cache.negative.ttl). */
     private static final long NEXT_LOOK_UP_SECONDS = 10;
 
-    /** Leads nowhere: transports refuse a name that was not looked up, and nobody listens at port 0. */
+    /** An address that can never be connected to: transports reject unresolved names, and no server listens on port 0. */
     private static final EquivalentAddressGroup NOWHERE =
             new EquivalentAddressGroup(InetSocketAddress.createUnresolved("nowhere.invalid", 0));
 
@@ -50,8 +50,8 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     private final ConfigOrError pickFirst;
     private final KnownHosts hosts;
     private final AtomicInteger wakes = new AtomicInteger();
-    private boolean toldAddresses; // read and written by one run after the other
-    private volatile boolean wasSilence; // that took away who left last
+    private boolean toldAddresses; // accessed only by the serialized update task
+    private volatile boolean wasSilence; // the last instances expired; none was removed on purpose
     private volatile @Nullable ServiceView view;
     private volatile @Nullable Listener2 listener;
 
@@ -92,7 +92,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         open(listener);
     }
 
-    /** A connection failed, or calls did: the host of an instance may have moved. */
+    /** Called by gRPC after a connection or call has failed. Repeats the DNS lookups, because an instance's address may have changed. */
     @Override
     public void refresh() {
         Listener2 channel = listener;
@@ -108,8 +108,8 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         try {
             ServiceView opened = client.view(options.view().apply(target.query()));
             view = opened;
-            opened.addListener(this, Runnable::run); // does nothing there but to wake
-        } catch (RuntimeException | Error e) { // the client is closed, or what the application adds to the query fails
+            opened.addListener(this, Runnable::run); // the listener only schedules an update
+        } catch (RuntimeException | Error e) { // the client is closed, or the query customizer threw
             channel.onResult(result(failure(e), null));
         }
     }
@@ -127,7 +127,8 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     @Override
     public void changed(ViewChange change) {
         if (!change.events().isEmpty()) {
-            // Of instances that are KEPT the registry says nothing, not even when their time is up.
+            // The registry never reports the removal of instances that a view only retains (source KEPT), so treat it
+            // as an expiry.
             wasSilence = change.previous().source() == ServiceSnapshot.Source.KEPT
                     || change.events().stream().allMatch(event -> event.reason() == ChangeReason.EXPIRED);
         }
@@ -143,8 +144,8 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         if (wakes.getAndIncrement() == 0) {
             try {
                 offload.execute(this::run);
-            } catch (RuntimeException | Error e) { // what a pool throws that can start no thread is an error
-                run(); // it is quick
+            } catch (RuntimeException | Error e) { // a pool that cannot start a thread throws an Error
+                run(); // fast enough to run inline
             }
         }
     }
@@ -165,7 +166,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         }
         try {
             tell(channel, open.current(), open.state());
-        } catch (RuntimeException | Error e) { // a choice by health is the application's code
+        } catch (RuntimeException | Error e) { // the health stage may be application code
             channel.onResult(result(failure(e), null));
         }
     }
@@ -181,10 +182,10 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         boolean isUndecided =
                 known.source() == ServiceSnapshot.Source.NONE ? isFirstAnswerDue(state) : addresses.awaited();
         if (isUndecided && !toldAddresses) {
-            return; // calls wait
+            return; // calls wait for the first result
         }
         if (toldAddresses && known.all().isEmpty() && wasSilence) {
-            return; // who fell silent may be cut off from the registry alone, and is all that is known
+            return; // keep the expired instances: they may be partitioned only from the registry
         }
         if (toldAddresses) {
             toldAddresses = false;
@@ -195,13 +196,12 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     }
 
     /**
-     * Has a channel leave every instance that it calls. An error or an empty list would not do: round_robin, like most policies but
-     * pick_first, answers both by going on with the connections that it has (MultiChildLoadBalancer.handleNameResolutionError
-     * of grpc-util).
+     * Makes the channel disconnect from all instances. An error or an empty list is not enough, because round_robin and most policies other
+     * than pick_first then keep their connections (see MultiChildLoadBalancer.handleNameResolutionError in grpc-util).
      *
-     * <p>So whatever policy there is gets an address that leads nowhere in place of all others. Then pick_first takes its
-     * turn, for no longer than this takes, so that nothing is left that would try to connect there. A channel that takes no service
-     * config from resolvers keeps to its policy, which fails calls for want of a connection.
+     * <p>The current policy first receives only an unreachable dummy address. A brief switch to pick_first then discards the subchannel
+     * that would keep connecting to it. A channel that ignores the resolver's service config keeps its policy, which fails calls for lack
+     * of a connection.
      */
     private void dropConnections(Listener2 channel) {
         channel.onResult2(result(StatusOr.fromValue(List.of(NOWHERE)), serviceConfig));

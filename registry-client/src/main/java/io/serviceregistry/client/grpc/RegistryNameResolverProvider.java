@@ -10,29 +10,31 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets channels follow the registry.
+ * A gRPC name resolver provider that resolves {@code registry:} targets to the instances of a service.
  *
  * <pre>{@code
  * NameResolverRegistry.getDefaultRegistry().register(RegistryNameResolverProvider.of(client));
  * ManagedChannel channel = NettyChannelBuilder.forTarget("registry:///payment").usePlaintext().build();
  * }</pre>
  *
- * <p>The targets are {@code registry:///service} and {@code registry:///namespace/service}. Each channel has a live view of its
- * service: addresses come and go with the instances, at once, and stay while the registry cannot be reached. While there is
- * none, calls fail with UNAVAILABLE and the reason, and those that wait for readiness wait.
+ * <p>A target is {@code registry:///service} or {@code registry:///namespace/service}. Each channel has a live view of its service: its
+ * addresses change as soon as the instances do, and are retained while the registry is unreachable. While there is no address, calls fail
+ * with UNAVAILABLE and the reason, and wait-for-ready calls wait.
  *
- * <p>When the last instance is deregistered, or an operator takes all of them out, their connections are left at once.
+ * <p>If the last instance is deregistered or an operator takes all instances out of service, the channel disconnects from them immediately.
  *
- * <p>The client is the caller's: closing it ends the views, and channels stay with what they know until they go idle. From then on
- * their calls fail. Thread-safe.
+ * <p>The provider does not own the client. After the client is closed, channels keep their last addresses until they go idle, and then
+ * their calls fail.
+ *
+ * <p>This class is thread-safe.
  */
 public final class RegistryNameResolverProvider extends NameResolverProvider {
 
-    private static final int PRIORITY = 5; // gRPC's own default; no other provider has the scheme
+    private static final int PRIORITY = 5; // gRPC's default; no other provider handles this scheme
 
     private final RegistryClient client;
     private final ResolverOptions options;
-    /** For all channels: one that has been idle begins with a new resolver. */
+    /** The last resolved addresses of each host. Shared by all channels, because a channel gets a new resolver after being idle. */
     private final RememberedHosts hosts = new RememberedHosts(InetAddress::getAllByName);
 
     private RegistryNameResolverProvider(RegistryClient client, ResolverOptions options) {
@@ -40,12 +42,12 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
         this.options = options;
     }
 
-    /** Resolves by this client, with the default options. */
+    /** Returns a provider that resolves targets through the given client, with {@link ResolverOptions#DEFAULT}. */
     public static RegistryNameResolverProvider of(RegistryClient client) {
         return of(client, ResolverOptions.DEFAULT);
     }
 
-    /** Resolves by this client, with these options. */
+    /** Returns a provider that resolves targets through the given client, with the given options. */
     public static RegistryNameResolverProvider of(RegistryClient client, ResolverOptions options) {
         return new RegistryNameResolverProvider(
                 Objects.requireNonNull(client, "client"), Objects.requireNonNull(options, "options"));
@@ -57,9 +59,9 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
     }
 
     /**
-     * A resolver of a target; null for another scheme.
+     * Returns a resolver for a {@code registry:} target, or null if the target has another scheme.
      *
-     * @throws IllegalArgumentException if the target has the scheme and another form
+     * @throws IllegalArgumentException if the target has the scheme {@code registry} but is malformed
      */
     @Override
     public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {

@@ -4,14 +4,16 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ViewQuery;
 import java.net.URI;
 
-/** What a target names: {@code registry:///service} or {@code registry:///namespace/service}. */
+/** A parsed gRPC channel target: {@code registry:///service} or {@code registry:///namespace/service}. */
 record RegistryTarget(String namespace, String service) {
 
     static final String SCHEME = "registry";
 
     private static final String FORM = "(expected: registry:///service or registry:///namespace/service)";
 
-    /** @throws IllegalArgumentException if it is of another form */
+    /**
+     * @throws IllegalArgumentException if the URI is not a valid {@code registry:} target
+     */
     static RegistryTarget parse(URI target) {
         String path = target.getPath();
         boolean plain = target.getQuery() == null && target.getFragment() == null;

@@ -8,20 +8,21 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * How {@code registry:} targets are resolved. Start with {@link #DEFAULT}; every {@code with} method returns new options.
+ * The immutable options of the {@code registry:} name resolver. Start with {@link #DEFAULT} and change it with the {@code with} methods.
  *
- * @param endpoint the name of the endpoint to call; of an instance without one of that name, the first whose scheme is {@code
- *     grpc} is called, or else its first
- * @param health which instances to call by their health: the healthy ones by default, or when none is, all that could answer
- * @param zone whose instances to prefer; none by default
- * @param view what to add to the query of each service, such as a selector, a cache directory or fixed addresses
- * @param policy the load balancing policy that channels get; empty leaves it to the channel, whose own default, pick_first, sends
- *     all calls to one instance
+ * @param endpoint the name of the endpoint to call. If an instance has none of that name, its first endpoint with the scheme {@code grpc}
+ *     is used, or else its first endpoint
+ * @param health the stage that selects instances by health. The default keeps the healthy ones or, if there are none, all that might
+ *     respond
+ * @param zone the zone to prefer; none by default
+ * @param view customizes the query of each service, for example with a selector, a cache directory or fallback addresses
+ * @param policy the gRPC load balancing policy of the channels. If empty, the channel decides, and its default (pick_first) sends all calls
+ *     to one instance
  */
 public record ResolverOptions(
         String endpoint, Stage health, ZonePreference zone, UnaryOperator<ViewQuery> view, String policy) {
 
-    /** Calls go round the healthy instances of all zones. */
+    /** The default options: round robin over the healthy instances of all zones. */
     public static final ResolverOptions DEFAULT = new ResolverOptions(
             "grpc", PanicRule.DEFAULT, ZonePreference.of(""), UnaryOperator.identity(), "round_robin");
 
@@ -33,32 +34,35 @@ public record ResolverOptions(
         Objects.requireNonNull(policy, "policy");
     }
 
-    /** With the endpoint of this name. */
+    /** Returns a copy of these options that calls the endpoint with the given name. */
     public ResolverOptions withEndpoint(String endpoint) {
         return new ResolverOptions(endpoint, health, zone, view, policy);
     }
 
-    /** With this choice by health. */
+    /** Returns a copy of these options with the given stage for selecting instances by health. */
     public ResolverOptions withHealth(Stage health) {
         return new ResolverOptions(endpoint, health, zone, view, policy);
     }
 
-    /** With the instances of this zone, while a healthy one is there. */
+    /** Returns a copy of these options that prefers the given zone while it has a healthy instance. */
     public ResolverOptions withZone(String zone) {
         return withZone(ZonePreference.of(zone));
     }
 
-    /** With this preference of a zone. */
+    /** Returns a copy of these options with the given zone preference. */
     public ResolverOptions withZone(ZonePreference zone) {
         return new ResolverOptions(endpoint, health, zone, view, policy);
     }
 
-    /** With this added to the query of each service. */
+    /** Returns a copy of these options that applies the given function to the view query of each service. */
     public ResolverOptions withView(UnaryOperator<ViewQuery> view) {
         return new ResolverOptions(endpoint, health, zone, view, policy);
     }
 
-    /** With this load balancing policy of gRPC. */
+    /**
+     * Returns a copy of these options with the given gRPC load balancing policy. A non-empty policy replaces the channel's whole default
+     * service config, including its deadlines and retries.
+     */
     public ResolverOptions withPolicy(String policy) {
         return new ResolverOptions(endpoint, health, zone, view, policy);
     }

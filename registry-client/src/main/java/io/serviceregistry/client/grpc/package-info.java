@@ -1,6 +1,6 @@
 /**
- * A name resolver for gRPC: a plain channel to {@code registry:///payment} calls the instances of that service, as the registry
- * knows them at any time.
+ * A gRPC name resolver, with which an ordinary channel to a target such as {@code registry:///payment} calls the currently registered
+ * instances of that service.
  */
 @NullMarked
 package io.serviceregistry.client.grpc;

@@ -16,8 +16,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of one subject in one meter registry. They hold the subject until they are removed: an application need not keep a
- * view that it only listens to.
+ * The meters of one measured object in one meter registry. They hold a strong reference to the object until they are removed, so an
+ * application need not retain a view that it only listens to.
  *
  * <p>Thread-safe.
  */
@@ -34,7 +34,7 @@ final class BoundMeters<T> {
         this.tags = tags;
     }
 
-    /** Holds the subject weakly, as Micrometer has no other way; each subject has a gauge as well. */
+    /** Registers a function counter. Micrometer references the measured object only weakly here, but every object also has a gauge. */
     void counter(Metric metric, Tags more, ToDoubleFunction<T> count) {
         meters.add(FunctionCounter.builder(metric.meter(), subject, count)
                 .description(metric.description())
@@ -50,7 +50,7 @@ final class BoundMeters<T> {
                 .register(registry));
     }
 
-    /** In the meter registry's unit of time; not a number while there is no age. */
+    /** Registers an age gauge in the meter registry's base time unit. Its value is NaN while the age is unknown. */
     void age(Metric metric, Function<T, @Nullable Duration> age) {
         meters.add(TimeGauge.builder(metric.meter(), subject, TimeUnit.NANOSECONDS, of -> {
                     Duration known = age.apply(of);
@@ -71,7 +71,7 @@ final class BoundMeters<T> {
         return timer;
     }
 
-    /** Takes the meters out of the registry. */
+    /** Removes all these meters from the meter registry. */
     void remove() {
         for (Meter meter = meters.poll(); meter != null; meter = meters.poll()) {
             registry.remove(meter);

@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times the calls of a client in one meter registry. The timers are there before the first call, so that a first failure is seen
- * as a step from zero.
+ * Records the latency of a client's calls in one meter registry. The timers are registered before the first call, so that the first failure
+ * shows as an increase from zero.
  *
  * <p>Thread-safe.
  */
@@ -27,7 +27,7 @@ final class CallTimers implements CallObserver {
         this.meters = meters;
     }
 
-    /** Makes the timers of a method before its first call. */
+    /** Registers the timers of an API method before its first call. */
     void expect(String method) {
         var unused = of(method);
     }

@@ -1,6 +1,6 @@
 package io.serviceregistry.client.metrics;
 
-/** The metrics: every name and every description there is. {@code docs/client.md} lists them. */
+/** The names and descriptions of all client metrics. {@code docs/client.md} lists them. */
 enum Metric {
     CALLS("registry.client.calls", "Calls to the registry, by method and outcome, and how long they took"),
     ATTEMPTS("registry.client.call.attempts", "Requests sent, or tried to be sent, for calls, by method"),
@@ -31,7 +31,7 @@ enum Metric {
         this.description = description;
     }
 
-    /** The name that Micrometer knows it by. */
+    /** Returns the Micrometer name of the metric. */
     String meter() {
         return meter;
     }

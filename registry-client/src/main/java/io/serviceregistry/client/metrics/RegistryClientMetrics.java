@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The metrics of a client.
+ * Binds the metrics of a {@link RegistryClient} to Micrometer.
  *
  * <pre>{@code
  * new RegistryClientMetrics(client).bindTo(meterRegistry);
  * }</pre>
  *
- * <p>All of them carry the tag {@code client}, the client's name; clients that share a meter registry need names of their own, as
- * Micrometer takes meters with equal names and tags for one. No other tag has values that come from the registry or from the
- * application: a client is about a hundred meters, whatever it does. Names of services are tags of {@link ServiceViewMetrics} only.
+ * <p>Every meter has the tag {@code client} with the client's name. Clients that share a meter registry need distinct names, because
+ * Micrometer merges meters with equal names and tags. No other tag value comes from the registry or the application, so the number of
+ * meters per client is fixed. Only {@link ServiceViewMetrics} tags meters with service names.
  *
- * <p>But for the timers of calls, which count from the binding on, the meters read {@link RegistryClient#stats()} when somebody
- * reads them, and cost nothing otherwise.
+ * <p>The call timers record from the time of binding. All other meters read {@link RegistryClient#stats()} when they are scraped, and cost
+ * nothing otherwise.
  *
- * <p>Thread-safe. What is bound holds the client until this is closed.
+ * <p>This class is thread-safe. Bound meters keep the client reachable until this binder is closed.
  */
 public final class RegistryClientMetrics implements MeterBinder, AutoCloseable {
 
@@ -33,18 +33,18 @@ public final class RegistryClientMetrics implements MeterBinder, AutoCloseable {
 
     private record Bound(BoundMeters<RegistryClient> meters, CallTimers timers) {}
 
-    /** Metrics with no tags but those that they are described with. */
+    /** Creates a binder for the client's metrics, without additional tags. */
     public RegistryClientMetrics(RegistryClient client) {
         this(client, List.of());
     }
 
-    /** Metrics that carry these tags as well. */
+    /** Creates a binder that adds the given tags to all of the client's metrics. */
     public RegistryClientMetrics(RegistryClient client, Iterable<Tag> tags) {
         this.client = client;
         this.tags = Tags.of("client", client.name()).and(tags);
     }
 
-    /** Makes the meters; a second time with the same meter registry changes nothing. */
+    /** Registers the client's meters. Has no effect if they are already bound to this meter registry. */
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
         if (bound.containsKey(registry)) {
@@ -62,7 +62,7 @@ public final class RegistryClientMetrics implements MeterBinder, AutoCloseable {
         bound.put(registry, new Bound(meters, timers));
     }
 
-    /** Takes the meters out of the meter registries, so that a later client may have the same name. Any number of times. */
+    /** Removes the meters from all meter registries, so that a later client can reuse the name. May be called more than once. */
     @Override
     public synchronized void close() {
         bound.values().forEach(each -> {

@@ -10,10 +10,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The metrics of one view, which carry the names of its namespace and its service as tags. For the few services that an application
- * cannot do without: each view is four meters more, and {@link RegistryClientMetrics} shows all views in sum.
+ * Binds the metrics of one {@link ServiceView} to Micrometer, tagged with its namespace and service. Intended for an application's few
+ * critical dependencies: each view adds four meters, and {@link RegistryClientMetrics} already aggregates all views.
  *
- * <p>Thread-safe. What is bound holds the view until this is closed; close it with the view.
+ * <p>This class is thread-safe. Bound meters keep the view reachable until this binder is closed, so close it together with the view.
  */
 public final class ServiceViewMetrics implements MeterBinder, AutoCloseable {
 
@@ -21,7 +21,7 @@ public final class ServiceViewMetrics implements MeterBinder, AutoCloseable {
     private final Tags tags;
     private final Map<MeterRegistry, BoundMeters<ServiceView>> bound = new HashMap<>(); // guarded by this
 
-    /** Metrics of a view of this client's. */
+    /** Creates a binder for the metrics of a view that the given client opened. */
     public ServiceViewMetrics(RegistryClient client, ServiceView view) {
         this.view = view;
         this.tags = Tags.of(
@@ -33,7 +33,7 @@ public final class ServiceViewMetrics implements MeterBinder, AutoCloseable {
                 view.query().service());
     }
 
-    /** Makes the meters; a second time with the same meter registry changes nothing. */
+    /** Registers the view's meters. Has no effect if they are already bound to this meter registry. */
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
         if (bound.containsKey(registry)) {
@@ -50,7 +50,7 @@ public final class ServiceViewMetrics implements MeterBinder, AutoCloseable {
         bound.put(registry, meters);
     }
 
-    /** Takes the meters out of the meter registries. Any number of times. */
+    /** Removes the view's meters from all meter registries. May be called more than once. */
     @Override
     public synchronized void close() {
         bound.values().forEach(BoundMeters::remove);

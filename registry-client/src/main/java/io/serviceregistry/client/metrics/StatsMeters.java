@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/** Makes the meters that read {@link RegistryClient#stats()}: the one table from numbers there to metrics. */
+/** Registers the meters that read {@link RegistryClient#stats()}. This is the only mapping from client statistics to metrics. */
 final class StatsMeters {
 
     private final BoundMeters<RegistryClient> meters;
@@ -90,12 +90,12 @@ final class StatsMeters {
             this.part = part;
         }
 
-        /** A number that only grows. */
+        /** Registers a counter for a cumulative statistic. */
         void count(Metric metric, Tags tags, ToLongFunction<P> number) {
             meters.counter(metric, tags, client -> number.applyAsLong(part.apply(client.stats())));
         }
 
-        /** How many there are now. */
+        /** Registers a gauge for a current value. */
         void now(Metric metric, Tags tags, ToLongFunction<P> number) {
             meters.gauge(metric, tags, client -> number.applyAsLong(part.apply(client.stats())));
         }

@@ -1,11 +1,10 @@
 /**
- * Metrics of the library through Micrometer, for applications that have it.
+ * Optional Micrometer metrics for the client library.
  *
- * <p>{@link io.serviceregistry.client.metrics.RegistryClientMetrics} binds those of a client, {@link
- * io.serviceregistry.client.metrics.ServiceViewMetrics} those of one view. Only this package knows Micrometer, and no other knows
- * this package: an application without Micrometer never loads a class of either. What the metrics show is there for any other
- * library too, in {@link io.serviceregistry.client.RegistryClient#stats()} and {@link
- * io.serviceregistry.client.CallObserver}.
+ * <p>{@link io.serviceregistry.client.metrics.RegistryClientMetrics} binds the metrics of a client, and {@link
+ * io.serviceregistry.client.metrics.ServiceViewMetrics} those of one view. Only this package depends on Micrometer and no other package
+ * depends on it, so applications can omit Micrometer. Other metrics libraries can get the same data from
+ * {@link io.serviceregistry.client.RegistryClient#stats()} and {@link io.serviceregistry.client.CallObserver}.
  */
 @NullMarked
 package io.serviceregistry.client.metrics;

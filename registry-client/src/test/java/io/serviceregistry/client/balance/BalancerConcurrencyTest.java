@@ -36,7 +36,7 @@ class BalancerConcurrencyTest {
         Picks.inThreads(THREADS, thread -> {
             SplittableRandom random = new SplittableRandom(Seeds.seed() + thread);
             for (int call = 0; call < CALLS; call++) {
-                nowNanos.addAndGet(1_000_000); // so that ejections begin and end all the time
+                nowNanos.addAndGet(1_000_000); // so that ejections keep starting and ending
                 end(random, balancer.choose());
             }
             return thread;
@@ -81,10 +81,10 @@ class BalancerConcurrencyTest {
         other.complete(new Thread(() -> slow.choose().close()));
         slow.choose().close();
         other.join().join();
-        assertThat(asked).hasValue(1); // whoever waited uses what the first found
+        assertThat(asked).hasValue(1); // the waiting thread reuses the first thread's result
     }
 
-    /** Until it waits for this thread, or has gone on without. */
+    /** Spins until the given thread has blocked or terminated. */
     private static void awaitUntilItWaits(Thread thread) {
         Set<Thread.State> running = EnumSet.of(Thread.State.NEW, Thread.State.RUNNABLE);
         while (running.contains(thread.getState())) {
@@ -104,7 +104,7 @@ class BalancerConcurrencyTest {
             default -> choice.failed();
         }
         if (random.nextInt(4) == 0) {
-            choice.close(); // as a try does, whatever was said
+            choice.close(); // as try-with-resources does after a reported result
         }
     }
 }

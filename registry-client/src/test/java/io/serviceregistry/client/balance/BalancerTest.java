@@ -220,7 +220,7 @@ class BalancerTest {
             for (int i = 0; i < 30; i++) {
                 Choice choice = balancer.choose();
                 inTurn.add(id(choice));
-                if (id(choice).equals("b")) { // always fails; whoever comes after it must not lose a turn
+                if (id(choice).equals("b")) { // b always fails; its retry must not skip the next instance
                     choice.another().close();
                 }
             }
@@ -261,7 +261,7 @@ class BalancerTest {
     void countsOfThoseThatAreGoneAreForgotten() {
         Balancer balancer = Balancer.over(() -> snapshot).build();
         List<Instance> present = new ArrayList<>(up(5));
-        for (int i = 5; i < 1_000; i++) { // a service that is replaced again and again
+        for (int i = 5; i < 1_000; i++) { // simulates continuous redeployment
             present.remove(0);
             present.add(up("i-" + i));
             snapshot = snapshot(present);
@@ -270,7 +270,7 @@ class BalancerTest {
         assertThat(balancer.counted()).isLessThanOrEqualTo(6);
     }
 
-    /** Lets calls to one instance fail, and others succeed, until it is ejected. */
+    /** Fails the calls to one instance until it is ejected, lets all others succeed, and returns the id of that instance. */
     private static String failUntilEjected(Balancer balancer) {
         String failing = "";
         for (int failures = 0; failures < 5; ) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The example of docs/client.md, between the marks, compiles and does what the page says. */
+/** Verifies that the load balancing example in docs/client.md, copied here between the markers, compiles and works as documented. */
 class DocumentedExampleTest {
 
     private static final Path HERE =

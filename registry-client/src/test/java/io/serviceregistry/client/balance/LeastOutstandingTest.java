@@ -83,7 +83,7 @@ class LeastOutstandingTest {
         List<Candidate> candidates = Picks.candidates(20);
         double chance = averageBusiest(candidates, Policies.random(random));
         double least = averageBusiest(candidates, policy);
-        assertThat(chance).as("seed %s", Seeds.seed()).isGreaterThan(14); // where 10 would be even
+        assertThat(chance).as("seed %s", Seeds.seed()).isGreaterThan(14); // 10 would be even
         assertThat(least).as("seed %s", Seeds.seed()).isLessThan(12.5);
     }
 
@@ -93,7 +93,7 @@ class LeastOutstandingTest {
         assertThat(policy.over(List.of(only)).pick()).isSameAs(only);
     }
 
-    /** Picks while so many calls are in flight; they end in the order in which they began, and all in the end. */
+    /** Makes picks with a constant number of calls in flight. Calls finish in FIFO order, and all have finished on return. */
     private static List<Candidate> loaded(Picker picker, int inFlight, int picks) {
         List<Candidate> picked = new ArrayList<>();
         for (int i = 0; i < picks; i++) {
@@ -107,7 +107,7 @@ class LeastOutstandingTest {
         return picked;
     }
 
-    /** How many calls the busiest has, on average over 20,000 picks, while 200 are in flight. */
+    /** Returns the in-flight calls of the busiest candidate, averaged over 20,000 picks with 200 calls in flight. */
     private static double averageBusiest(List<Candidate> candidates, PickPolicy policy) {
         LongSummaryStatistics busiest = new LongSummaryStatistics();
         Picker picker = policy.over(candidates);

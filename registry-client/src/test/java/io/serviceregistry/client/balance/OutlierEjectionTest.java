@@ -97,7 +97,7 @@ class OutlierEjectionTest {
             fail(5, a);
             Instance again = registeredAgain(a);
             assertThat(ejection.select(List.of(again, four.get(1))).instances()).contains(again);
-            fail(5, a); // calls that the process before it never answered
+            fail(5, a); // late failures of calls to the previous registration
             assertThat(ejection.select(List.of(again, four.get(1))).instances()).contains(again);
         }
 
@@ -214,7 +214,7 @@ class OutlierEjectionTest {
         @Test
         void ofThoseThatAreGoneEndsWithTheirEjection() {
             List<Instance> present = new ArrayList<>(up(10));
-            for (int i = 10; i < 10_000; i++) { // a service that is replaced again and again
+            for (int i = 10; i < 10_000; i++) { // simulates continuous redeployment
                 fail(i % 3 == 0 ? 5 : 1, present.remove(0));
                 present.add(up("i-" + i));
                 ejection.select(present);
@@ -229,7 +229,7 @@ class OutlierEjectionTest {
         @Test
         void ofAnEjectionOutlivesAnAbsence() {
             fail(5, a);
-            ejection.select(four.subList(1, 4)); // such as a check that was critical for a moment
+            ejection.select(four.subList(1, 4)); // as if a health check was briefly critical
             assertThat(chosen()).doesNotContain("a");
         }
     }

@@ -18,29 +18,29 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Lists of candidates, and how often a picker picks each. */
+/** Test fixtures that create load balancing candidates and count how often a picker picks each. */
 final class Picks {
 
     private Picks() {}
 
-    /** Idle candidates of the default weight. */
+    /** Returns idle candidates with the default weight. */
     static List<Candidate> candidates(int count) {
         return up(count).stream().map(instance -> Candidate.of(instance, 0)).toList();
     }
 
-    /** Idle candidates of these weights. */
+    /** Returns idle candidates with the given weights. */
     static List<Candidate> ofWeights(int... weights) {
         return IntStream.range(0, weights.length)
                 .mapToObj(i -> Candidate.of(weighted("i-" + i, weights[i]), 0))
                 .toList();
     }
 
-    /** So many weights, 1 to a largest. */
+    /** Returns {@code count} random weights from 1 to {@code largest}. */
     static int[] weights(int count, int largest, RandomGenerator random) {
         return random.ints(count, 1, largest + 1).toArray();
     }
 
-    /** How often each candidate is picked, in the order of the candidates. */
+    /** Returns how often each candidate was picked, in the order of the candidates. */
     static long[] counts(List<Candidate> candidates, Stream<Candidate> picks) {
         Map<Candidate, Long> counts = picks.collect(Collectors.groupingBy(picked -> picked, Collectors.counting()));
         return candidates.stream()
@@ -48,12 +48,12 @@ final class Picks {
                 .toArray();
     }
 
-    /** So many picks. */
+    /** Returns a stream of the given number of picks from a picker. */
     static Stream<Candidate> of(Picker picker, long picks) {
         return Stream.generate(picker::pick).limit(picks);
     }
 
-    /** So many picks by each of so many threads, at the same time. */
+    /** Returns the picks of several concurrent threads that each pick {@code picks} times. */
     static Stream<Candidate> byThreads(Picker picker, int threads, int picks) throws Exception {
         List<Candidate> all = new ArrayList<>();
         for (List<Candidate> each :
@@ -63,7 +63,7 @@ final class Picks {
         return all.stream();
     }
 
-    /** What so many threads come to, that begin at the same time. */
+    /** Runs a task on several threads that start simultaneously, and returns their results. */
     static <T> List<T> inThreads(int threads, IntFunction<T> work) throws InterruptedException, ExecutionException {
         ExecutorService executor = Executors.newFixedThreadPool(threads);
         try {

@@ -66,7 +66,7 @@ class WeightedRoundRobinTest {
         long[] counts = new long[weights.length];
         for (int list = 0; list < 20_000; list++) {
             Picker picker = policy.over(candidates);
-            for (int pick = 0; pick < 3; pick++) { // far from what a round of the lightest takes
+            for (int pick = 0; pick < 3; pick++) { // far fewer picks than one full cycle
                 counts[candidates.indexOf(picker.pick())]++;
             }
         }

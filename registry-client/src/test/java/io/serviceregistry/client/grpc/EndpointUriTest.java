@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** Nodes read by the same rules: the table is that of their {@code EndpointUriTest}. */
+/** Verifies that the client parses endpoint URIs like the server, using the same table of cases as the server's test. */
 class EndpointUriTest {
 
     @ParameterizedTest

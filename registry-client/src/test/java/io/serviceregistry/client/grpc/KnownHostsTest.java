@@ -140,7 +140,7 @@ class KnownHostsTest {
 
     private void startThread(Runnable task) {
         if (isFull && isOutOfThreads) {
-            throw new Error("unable to create native thread"); // JUnit itself gives up after a lack of memory
+            throw new Error("unable to create native thread"); // JUnit would abort on an OutOfMemoryError
         }
         if (isFull) {
             throw new RejectedExecutionException("full");

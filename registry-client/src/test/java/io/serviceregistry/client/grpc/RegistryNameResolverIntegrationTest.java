@@ -54,7 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Plain channels over a real registry and real servers. */
+/** Tests the gRPC name resolver with ordinary channels, a real registry and real servers. */
 class RegistryNameResolverIntegrationTest {
 
     private static EmbeddedRegistry registry;
@@ -247,7 +247,7 @@ class RegistryNameResolverIntegrationTest {
         }
     }
 
-    /** How a channel chooses among addresses, and who says so. */
+    /** A test case with a load balancing policy that is set by the resolver or by the channel. */
     private record Balancing(String service, ResolverOptions options, Consumer<NettyChannelBuilder> settings) {}
 
     private static Stream<Balancing> balancings() {
@@ -294,7 +294,7 @@ class RegistryNameResolverIntegrationTest {
             assertThat(NamedServer.who(channel))
                     .as("it stays with what it knows")
                     .isEqualTo("one");
-            channel.enterIdle(); // as gRPC does by itself after half an hour without a call
+            channel.enterIdle(); // as gRPC does after 30 minutes without a call
             assertThatThrownBy(() -> NamedServer.who(channel))
                     .hasMessageStartingWith("UNAVAILABLE: the registry cannot be asked for default/closed: client")
                     .hasMessageContaining("closed");
@@ -430,11 +430,11 @@ class RegistryNameResolverIntegrationTest {
             settings.accept(builder);
             return builder.build();
         } finally {
-            resolvers.deregister(provider); // a channel keeps the one that it was built with
+            resolvers.deregister(provider); // a channel keeps the provider that it was built with
         }
     }
 
-    /** A resolver whose channel is the test. */
+    /** Starts a name resolver without a channel, and records its results. */
     private static final class Resolved extends NameResolver.Listener2 implements AutoCloseable {
         private final Queue<Throwable> defects = new ConcurrentLinkedQueue<>();
         private final Queue<NameResolver.ResolutionResult> results = new ConcurrentLinkedQueue<>();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What applications and the registry name as the target of a channel. */
+/** Fuzzes the parsers of channel targets and endpoint URIs. */
 class TargetsFuzzTest {
     @Test
     void targets() {

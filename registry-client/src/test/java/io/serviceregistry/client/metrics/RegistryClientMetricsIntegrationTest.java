@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The meters of a client of a real registry. */
+/** Tests the Micrometer metrics of a client that is connected to a real registry. */
 class RegistryClientMetricsIntegrationTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -49,7 +49,7 @@ class RegistryClientMetricsIntegrationTest {
             .name("shop")
             .addresses(REGISTRY.address())
             .callDeadline(LONG)
-            .attemptTimeout(LONG) // attempts are counted
+            .attemptTimeout(LONG) // the tests count attempts
             .build();
     private final MeterRegistry meters = new SimpleMeterRegistry();
     private final RegistryClientMetrics metrics = new RegistryClientMetrics(client, Tags.of("zone", "eu-1"));
@@ -133,7 +133,7 @@ class RegistryClientMetricsIntegrationTest {
                 RegistryClientMetrics lostMetrics = new RegistryClientMetrics(lost)) {
             lostMetrics.bindTo(meters);
 
-            // A call to one node ends after three attempts, not at its deadline.
+            // A call to a specific node fails after three attempts, not at its deadline.
             assertThatThrownBy(() -> lost.status(nobody)).isInstanceOf(UnavailableException.class);
 
             assertThat(calls("Status", "not_applied").count()).isEqualTo(1);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The library on a class path where Micrometer is not. */
+/** Verifies that the client library works without Micrometer on the class path. */
 class WithoutMicrometerTest {
 
     private static final String METRICS = "io.serviceregistry.client.metrics.";
@@ -58,7 +58,7 @@ class WithoutMicrometerTest {
         }
     }
 
-    /** The class path of this test, but for Micrometer; nothing comes from the test's own class loader. */
+    /** Returns an isolated class loader with the test's class path except Micrometer. */
     private static URLClassLoader withoutMicrometer() throws MalformedURLException {
         List<URL> urls = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {

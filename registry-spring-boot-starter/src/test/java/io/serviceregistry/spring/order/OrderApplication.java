@@ -6,7 +6,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** A service that calls another one, by either of Spring's clients. */
+/** A test application that calls the payment service through a load-balanced {@code RestClient} or {@code WebClient}. */
 @SpringBootApplication
 public class OrderApplication {
 

@@ -8,7 +8,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
-/** Has each order charged. */
+/** A REST controller that charges each order by calling the payment service. */
 @RestController
 class Orders {
 

@@ -1,4 +1,4 @@
-/** An application as people write it: takes orders, and calls payment by its name. */
+/** A typical Spring Boot application for tests, which accepts orders and calls the payment service by name. */
 @NullMarked
 package io.serviceregistry.spring.order;
 

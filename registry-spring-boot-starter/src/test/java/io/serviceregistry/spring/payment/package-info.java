@@ -1,4 +1,4 @@
-/** An application as people write it: takes payments. */
+/** A typical Spring Boot application for tests, which accepts payments. */
 @NullMarked
 package io.serviceregistry.spring.payment;
 

@@ -22,9 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * An instance of the service {@code order}: has its orders charged by whichever instances of {@code payment} there are.
- */
+/** Runs an instance of the example service {@code order}, which charges its orders at the available instances of {@code payment}. */
 @Command(
         name = "order",
         mixinStandardHelpOptions = true,
@@ -83,7 +81,7 @@ public final class OrderCommand implements Callable<Integer> {
                 InstanceSpec.of(InstanceKey.of("order", id)), RegistrationOptions.DEFAULT.withListener(news));
 
         ManagedChannel channel = channel(client);
-        ServiceView payments = client.view(cached(ViewQuery.of("payment"))); // for the lines; the channel has its own
+        ServiceView payments = client.view(cached(ViewQuery.of("payment"))); // only for the status line
         Tally tally = new Tally();
         RegistryReport report = new RegistryReport(payments, Clock.systemUTC());
         Orders orders = new Orders(channel, attempts > 1, tally);
@@ -93,16 +91,16 @@ public final class OrderCommand implements Callable<Integer> {
             pace.stop();
             orders.finish(Duration.ofSeconds(deadlineSeconds + 1L));
             channel.shutdownNow();
-            client.close(); // deregisters, and ends the views
+            client.close(); // deregisters and closes the views
             say("stopped; since the last line: " + tally.take());
         }));
         news.end().join();
-        return 1; // fenced or refused
+        return 1; // the registration was fenced or rejected
     }
 
     /**
-     * A channel that follows the registry. Without withPolicy("") the resolver would say round_robin, and what a
-     * resolver says takes the place of all that the channel says of itself, the retries included.
+     * Creates a channel that resolves the payment service through the registry. Without {@code withPolicy("")} the resolver would supply a
+     * round_robin service config, which replaces the channel's whole default config, including its retry policy.
      */
     private ManagedChannel channel(RegistryClient client) {
         ResolverOptions options = ResolverOptions.DEFAULT.withPolicy("").withView(this::cached);

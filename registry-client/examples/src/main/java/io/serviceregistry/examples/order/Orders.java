@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places orders: an ordinary gRPC client that knows nothing of the registry. Thread-safe.
+ * Places orders through an ordinary gRPC client that is unaware of the registry. Thread-safe.
  *
- * <p>Deadline and retry are the channel's, with one exception. gRPC repeats no call whose answer has begun ({@code
- * RetriableStream.headersRead} commits it), and an instance can die between the headers of its answer and the rest.
+ * <p>The channel handles deadlines and retries, with one exception: gRPC never retries a call after it has received the response headers
+ * ({@code RetriableStream.headersRead} commits it), and an instance can die between sending the headers and the message.
  */
 final class Orders {
 
@@ -32,17 +32,19 @@ final class Orders {
     private final Tally tally;
     private final Set<CompletableFuture<Void>> inFlight = ConcurrentHashMap.newKeySet();
 
-    /** @param mayRepeat whether a charge whose answer breaks off is asked for once more */
+    /**
+     * @param mayRepeat whether to retry a charge once if its response breaks off after the headers
+     */
     Orders(Channel channel, boolean mayRepeat, Tally tally) {
         this.channel = channel;
         this.mayRepeat = mayRepeat;
         this.tally = tally;
     }
 
-    /** Places one. Returns at once; the tally is told how it went. */
+    /** Places one order asynchronously, and records its result in the order statistics. */
     void place() {
         ChargeRequest request = ChargeRequest.newBuilder()
-                .setOrderId(UUID.randomUUID().toString()) // of the order, not of the attempt
+                .setOrderId(UUID.randomUUID().toString()) // the same for all attempts
                 .setAmountCents(ThreadLocalRandom.current().nextInt(1, MAX_CENTS))
                 .build();
         CompletableFuture<Void> tallied = new CompletableFuture<>();
@@ -51,7 +53,7 @@ final class Orders {
         charge(request, mayRepeat, tallied);
     }
 
-    /** Waits until the tally knows of all that were placed, for so long at most. */
+    /** Waits until all in-flight orders have completed, or until the timeout elapses. */
     void finish(Duration patience) {
         CompletableFuture.allOf(inFlight.toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS)

@@ -4,10 +4,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Does one thing at a rate and another each second, on one thread, until it is stopped. Neither may block. */
+/** Runs one task at a fixed rate and another once per second, on a single thread, until it is stopped. Neither task may block. */
 final class Pace {
 
-    private static final int MAX_RATE = 1000; // a second; each order in flight costs memory until its deadline
+    private static final int MAX_RATE = 1000; // per second; each in-flight order uses memory until its deadline
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
@@ -20,7 +20,7 @@ final class Pace {
         var unusedLines = timer.scheduleAtFixedRate(eachSecond, second, second, TimeUnit.NANOSECONDS);
     }
 
-    /** When this returns nothing is under way any more, and nothing begins. */
+    /** Stops scheduling tasks, and waits for the running task to finish. */
     void stop() {
         timer.shutdown();
         try {

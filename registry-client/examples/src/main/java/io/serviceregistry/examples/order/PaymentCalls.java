@@ -8,31 +8,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How the payment service is called: in gRPC's own terms, a service config.
+ * Builds the gRPC service config for calls to the payment service: deadline, load balancing and retries.
  *
- * <p>A call that fails because an instance is gone may have been carried out there. It is made again, and round robin then takes it
- * to the next instance. That is right for calls that may be made twice. {@code Charge} is one as far as a single instance
- * goes; that two instances never charge one order takes a database which this example lacks. What surely never reached
- * an instance gRPC repeats by itself, whatever is said here.
+ * <p>A call that fails because an instance died may already have been executed there, and round robin sends its retry to the next instance.
+ * That is correct only for idempotent calls. {@code Charge} is idempotent per instance; deduplicating across instances needs a shared
+ * database, which this example lacks. gRPC transparently retries calls that never reached an instance, regardless of this config.
  *
- * <p>That an instance is gone is UNAVAILABLE to most calls, and UNKNOWN to those that are written to its connection in the moment
- * between its end and gRPC's noticing ("channel closed": {@code Utils.statusFromThrowable} of grpc-netty). In that moment it is
- * still in the round as well, so that a retry may meet it once more: there are several, further and further apart.
+ * <p>A dead instance usually causes UNAVAILABLE. Calls that are written after its connection closed, but before gRPC notices, fail with
+ * UNKNOWN ("channel closed", see {@code Utils.statusFromThrowable} in grpc-netty). The instance is then still in the rotation and a retry
+ * may hit it again, so there are several retries with exponential backoff.
  */
 final class PaymentCalls {
 
-    /** As many as gRPC makes of one call, whatever it is told (A6, "maxAttempts"). */
+    /** The limit to which gRPC caps the attempts of a call, regardless of the service config (proposal A6, "maxAttempts"). */
     static final int MAX_ATTEMPTS = 5;
 
-    /** What a call hears of an instance that is gone. */
+    /** The status codes with which a call fails if its instance has died. */
     static final List<Status.Code> GONE = List.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
 
     private PaymentCalls() {}
 
     /**
-     * A deadline, turns, and retries after 50, 100, 200 and 400 ms. Numbers are doubles, as in the JSON that gRPC expects.
+     * Returns a service config with a deadline, round robin, and retries after 50, 100, 200 and 400 ms. gRPC requires numbers as doubles.
      *
-     * @param deadline for all attempts together
+     * @param deadline the deadline for all attempts together
      */
     static Map<String, Object> serviceConfig(int attempts, Duration deadline) {
         if (attempts < 1 || attempts > MAX_ATTEMPTS) {

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Whether the registry is there, and how old what is known of a service may be: what an operator would like to see. */
+/** Formats the state of the registry connection and the staleness of a service view for operators. */
 final class RegistryReport {
 
     private final ServiceView view;
@@ -19,7 +19,7 @@ final class RegistryReport {
         this.clock = clock;
     }
 
-    /** As a line for people. */
+    /** Returns the current connection state and view age as one human-readable line. */
     String line() {
         return line(view.state(), view.current(), view.age());
     }

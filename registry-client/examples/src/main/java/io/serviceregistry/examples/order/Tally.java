@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What became of the orders since it was last asked. Thread-safe. */
+/** Counts the charged and failed orders since the last report. Thread-safe. */
 final class Tally {
 
     private final Map<String, Integer> charged = new TreeMap<>();
@@ -21,7 +21,7 @@ final class Tally {
         lastFailure = status.getCode() + ": " + status.getDescription();
     }
 
-    /** As a line for people; and begins anew. */
+    /** Returns the order counts as one human-readable line, and resets them. */
     synchronized String take() {
         int orders =
                 failed + charged.values().stream().mapToInt(Integer::intValue).sum();

@@ -1,5 +1,6 @@
 /**
- * A service that calls another: it finds it through the registry, and goes on calling it while the registry is away.
+ * An example service that calls another one. It discovers the instances through the registry, and keeps calling them during a registry
+ * outage.
  */
 @NullMarked
 package io.serviceregistry.examples.order;

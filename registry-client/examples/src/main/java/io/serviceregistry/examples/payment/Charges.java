@@ -5,17 +5,17 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The charges that this instance has made, by order, so that a charge which is asked for again is not made again.
+ * Records the charges of this instance by order id, so that a retried request is not charged twice.
  *
- * <p>It remembers those that were asked for last. It neither outlives its process nor knows what other instances did:
- * that takes a database. Thread-safe.
+ * <p>Only the most recently requested orders are retained. The records are in memory and not shared with other instances; that would need a
+ * database. Thread-safe.
  */
 final class Charges {
 
-    /** Far more than can be asked for again: a caller gives up after seconds. */
+    /** The maximum number of retained charges. Far more than can be retried, because callers time out after seconds. */
     static final int MAX_REMEMBERED = 10_000;
 
-    /** A charge that was made. */
+    /** A completed charge of one order. */
     record Charge(String paymentId, long amountCents) {}
 
     private final Supplier<String> paymentIds;
@@ -31,7 +31,7 @@ final class Charges {
         this.paymentIds = paymentIds;
     }
 
-    /** The charge of an order: the one made earlier, whatever its amount, or else a new one. */
+    /** Returns the existing charge of the order, even if its amount differs, or else creates a new charge. */
     synchronized Charge charge(String orderId, long amountCents) {
         Charge earlier = byOrder.get(orderId);
         if (earlier != null) {
@@ -43,7 +43,7 @@ final class Charges {
         return charge;
     }
 
-    /** How many were made. */
+    /** Returns the total number of charges that this instance has made. */
     synchronized long made() {
         return made;
     }

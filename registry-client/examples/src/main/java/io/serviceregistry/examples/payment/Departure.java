@@ -11,18 +11,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Leaves so that no call is lost: first nobody is sent here any more, then the calls that are here are answered, and
- * only then is the instance gone.
+ * Shuts a service down without losing a call: reports DRAINING, finishes the in-flight calls, and only then deregisters.
  *
- * <p>The order matters. A server that stops while it is still in the registry turns calls away; one that is
- * deregistered first is as good as one that is DRAINING, but operators do not see that it is still at work. Callers
- * that have not heard yet are told by their connections: gRPC says on each that no new call is taken, and callers make
- * theirs elsewhere.
+ * <p>The order matters. A server that stops while it is still UP rejects calls. Deregistering first would also stop the traffic, but
+ * operators would not see that the instance is still working. Callers that have not seen the status change yet receive a gRPC GOAWAY, and
+ * send new calls elsewhere.
  */
 final class Departure {
 
-    private static final Duration TO_BE_KNOWN = Duration.ofSeconds(2); // no longer: the registry may be away
-    private static final Duration TO_ANSWER = Duration.ofSeconds(10); // as container runtimes grant
+    private static final Duration TO_BE_KNOWN = Duration.ofSeconds(2); // short: the registry may be down
+    private static final Duration TO_ANSWER = Duration.ofSeconds(10); // a container's usual grace period
 
     private final Server server;
     private final Registration registration;
@@ -34,7 +32,7 @@ final class Departure {
         this.client = client;
     }
 
-    /** Leaves, and says how. Blocks until it is done, for about fifteen seconds at most. */
+    /** Runs the shutdown and returns a summary. Blocks for at most about fifteen seconds. */
     String leave() {
         boolean known = isKnown(registration.updateStatus(ReportedStatus.DRAINING));
         boolean answered = isStopped();
@@ -47,7 +45,7 @@ final class Departure {
             draining.get(TO_BE_KNOWN.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException | TimeoutException e) {
-            return false; // fenced, refused, or the registry is away: nobody there to be told
+            return false; // fenced, rejected, or the registry is unreachable
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

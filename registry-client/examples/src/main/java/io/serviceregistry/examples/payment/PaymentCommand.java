@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** An instance of the service {@code payment}: takes calls, and is registered while it does. */
+/** Runs an instance of the example service {@code payment}, which stays registered while it serves calls. */
 @Command(
         name = "payment",
         mixinStandardHelpOptions = true,
@@ -77,7 +77,8 @@ public final class PaymentCommand implements Callable<Integer> {
         String address = host.getHostAddress() + ':' + server.getPort();
         say("process " + ProcessHandle.current().pid() + " takes calls at " + address);
 
-        // Only now, as calls are answered. It stays registered from here on, whatever becomes of the registry.
+        // Register only after the server has started. The client then keeps the instance registered through registry
+        // outages.
         RegistryClient client = registry.connect();
         RegistrationNews news = new RegistrationNews(this::say);
         Registration registration = client.keepRegistered(
@@ -85,7 +86,7 @@ public final class PaymentCommand implements Callable<Integer> {
                         .withEndpoint("grpc", "grpc://" + address)
                         .withZone(zone)
                         .withWeight(weight),
-                RegistrationOptions.DEFAULT.withListener(news).keptOnExit()); // the departure closes it, at the last
+                RegistrationOptions.DEFAULT.withListener(news).keptOnExit()); // closed last, by the shutdown hook
 
         Departure departure = new Departure(server, registration, client);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -93,7 +94,7 @@ public final class PaymentCommand implements Callable<Integer> {
             say(departure.leave() + ", " + charges.made() + " orders charged");
         }));
         news.end().join();
-        return 1; // fenced or refused; the way out is the same as on a signal
+        return 1; // fenced or rejected; the shutdown hook runs as on a signal
     }
 
     private void say(String what) {

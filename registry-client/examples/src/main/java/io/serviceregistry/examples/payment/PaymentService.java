@@ -8,14 +8,14 @@ import io.serviceregistry.examples.proto.v1.ChargeResponse;
 import io.serviceregistry.examples.proto.v1.PaymentServiceGrpc;
 import java.util.concurrent.Executor;
 
-/** Answers calls. It knows nothing of the registry. */
+/** The gRPC implementation of the example payment service. It is unaware of the registry. */
 final class PaymentService extends PaymentServiceGrpc.PaymentServiceImplBase {
 
     private final String instanceId;
     private final Charges charges;
     private final Executor bank;
 
-    /** Charges at once, and answers by way of an executor that takes the time a bank would. */
+    /** Creates a service that charges immediately, and responds through an executor that simulates the latency of a bank. */
     PaymentService(String instanceId, Charges charges, Executor bank) {
         this.instanceId = instanceId;
         this.charges = charges;

@@ -1,4 +1,4 @@
-/** A service that others call: it registers, takes calls, and leaves so that no call is lost. */
+/** An example service that others call. It registers, serves calls, and shuts down without losing any. */
 @NullMarked
 package io.serviceregistry.examples.payment;
 

@@ -6,11 +6,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the CA and the token of {@code registryctl cluster up}, so that the examples need no option there. An application is told its own. */
+/**
+ * Finds the CA certificate and the token of the local cluster from {@code registryctl cluster up}, so that the examples need no options for
+ * it. A real application gets its credentials from its configuration.
+ */
 final class LocalCa {
     private LocalCa() {}
 
-    /** The file, if the cluster in the folder that {@code bin/example} names has one, and a member at one of these addresses. */
+    /**
+     * Returns the CA file of the local cluster that {@code bin/example} points to, if it uses TLS and has a member at one of the addresses.
+     */
     static Optional<Path> find(List<String> addresses) {
         String folder = System.getProperty("example.local-cluster");
         if (folder == null) {
@@ -29,7 +34,7 @@ final class LocalCa {
         }
     }
 
-    /** The operator's token, if that cluster is secure and all these addresses are its own. */
+    /** Returns the operator token file of the local cluster, if the file exists and all the addresses belong to that cluster. */
     static Optional<Path> findToken(List<String> addresses) {
         boolean allLocal =
                 addresses.stream().allMatch(address -> find(List.of(address)).isPresent());

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Says in one line each what becomes of a registration. A service has nothing to do about most of it: it works on, and
- * the client sees to the rest. Only the end is final.
+ * Prints one line for each event of a registration. The client recovers from most events itself, so a service has to react only to a final
+ * state.
  */
 public final class RegistrationNews implements RegistrationListener {
 
@@ -16,7 +16,7 @@ public final class RegistrationNews implements RegistrationListener {
     private final CompletableFuture<RegistrationState> end = new CompletableFuture<>();
     private boolean refused;
 
-    /** Says it there. */
+    /** Creates a listener that passes its lines to {@code out}. */
     public RegistrationNews(Consumer<String> out) {
         this.out = out;
     }
@@ -59,7 +59,7 @@ public final class RegistrationNews implements RegistrationListener {
         out.accept("lease " + leaseId + " had lapsed and is alive again");
     }
 
-    /** Completes when the registration is fenced, refused or closed, which may be never. */
+    /** Returns a future that completes if the registration is fenced, rejected or closed, which may never happen. */
     public CompletableFuture<RegistrationState> end() {
         return end.copy();
     }

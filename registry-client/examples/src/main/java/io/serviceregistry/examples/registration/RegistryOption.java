@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Where the registry is. The client needs one node that answers to find the others; all of them are better. */
+/**
+ * The command-line options for connecting to the registry. One reachable node is enough to discover the others, but listing all is safer.
+ */
 public final class RegistryOption {
 
     @Option(
@@ -38,7 +40,7 @@ public final class RegistryOption {
             })
     private String tokenFile = "";
 
-    /** A client of these nodes. */
+    /** Creates a registry client from these options. */
     public RegistryClient connect() {
         RegistryClient.Builder client = RegistryClient.builder().addresses(addresses);
         findTls().ifPresent(client::tls);
@@ -48,7 +50,7 @@ public final class RegistryOption {
         } else if (!token.isBlank()) {
             client.token(() -> token);
         } else if (ca.isBlank()) {
-            LocalCa.findToken(addresses).ifPresent(client::tokenFile); // the local CA lets nobody else get it
+            LocalCa.findToken(addresses).ifPresent(client::tokenFile); // the local CA keeps it from other servers
         }
         return client.build();
     }

@@ -1,6 +1,5 @@
 /**
- * How a service says where the registry is and what becomes of its registration. Nothing here is needed to embed the
- * client; both examples have it in common.
+ * Code that both example services share: connection options, and printing of registration events. None of it is needed to embed the client.
  */
 @NullMarked
 package io.serviceregistry.examples.registration;

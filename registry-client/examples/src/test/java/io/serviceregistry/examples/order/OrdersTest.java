@@ -23,7 +23,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 
-/** An instance may die at any step of its answer. A real kill meets these moments only by chance. */
+/** Simulates a payment instance that dies at each step of its response. A real kill would hit these moments only rarely. */
 class OrdersTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String CHARGED = "orders 1, failed 0 | p1 1";

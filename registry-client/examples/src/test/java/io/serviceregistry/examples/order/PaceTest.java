@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class PaceTest {
 
-    /** Else the last order is placed on a channel that is closing, and fails. */
+    /** If stop did not wait, the last order would be placed on a closing channel and fail. */
     @Test
     void whatWasUnderWayIsDoneWhenItHasStopped() {
         Thread stopping = Thread.currentThread();

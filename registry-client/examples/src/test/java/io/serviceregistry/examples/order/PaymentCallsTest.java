@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class PaymentCallsTest {
 
-    /** A real kill meets the moment between the end of a connection and gRPC's noticing only by chance. */
+    /** Simulates a call on a connection that has closed before gRPC notices. A real kill would hit this window only rarely. */
     @Test
     void aChargeOutlivesAConnectionThatHasJustEnded() throws IOException {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -43,7 +43,7 @@ class PaymentCallsTest {
         }
     }
 
-    /** Fails as the calls to a killed instance do, before gRPC has noticed and after; then it charges. */
+    /** A payment service that fails like a killed instance, first with UNKNOWN and then with UNAVAILABLE, and then succeeds. */
     private static final class FailingAtFirst extends PaymentServiceGrpc.PaymentServiceImplBase {
         private final Queue<Status> failures = new ConcurrentLinkedQueue<>(
                 List.of(Status.UNKNOWN.withDescription("channel closed"), Status.UNAVAILABLE));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** To which nodes the examples speak TLS, and show the operator's token, without being told. */
+/** Tests for which addresses the examples automatically use the local cluster's CA and operator token. */
 class LocalCaTest {
     private static final String PROPERTY = "example.local-cluster";
     private static final String MEMBERS = "cluster:\n  members:\n    - {id: n1, grpc: \"127.0.0.1:7401\"}\n";
