@@ -10,7 +10,7 @@ final class CallInterruption {
     static RegistryException of(boolean write, InterruptedException cause) {
         Outcome outcome = write ? Outcome.INDETERMINATE : Outcome.NOT_APPLIED;
         ErrorDetails details = new ErrorDetails(ErrorReason.CANCELLED, outcome, !write, Map.of());
-        String message = "interrupted while waiting for an answer";
+        String message = "interrupted while waiting for a response";
         return write
                 ? new IndeterminateException(message, details, cause)
                 : new UnavailableException(message, details, cause);

@@ -44,7 +44,7 @@ public record ClientConfig(
         requirePositive("closeTimeout", closeTimeout);
         if (attemptTimeout.compareTo(callDeadline) > 0) {
             throw new IllegalArgumentException("attemptTimeout: " + attemptTimeout + " (expected: <= callDeadline "
-                    + callDeadline + ", so that a hanging node leaves time for another)");
+                    + callDeadline + ", so that there is time to try another node)");
         }
     }
 

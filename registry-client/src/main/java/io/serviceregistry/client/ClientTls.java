@@ -78,6 +78,6 @@ public final class ClientTls {
     @Override
     public String toString() {
         return "TLS trusting " + (roots == null ? "the JVM's roots" : roots)
-                + (certificate == null ? "" : ", showing " + certificate);
+                + (certificate == null ? "" : ", with client certificate " + certificate);
     }
 }

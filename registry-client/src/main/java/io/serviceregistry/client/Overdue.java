@@ -12,7 +12,7 @@ final class Overdue {
     static UnavailableException because(String what, @Nullable RegistryException failure) {
         ErrorReason reason = failure == null ? ErrorReason.UNREACHABLE : failure.reason();
         return new UnavailableException(
-                what + ": " + (failure == null ? "no answer yet" : failure.getMessage()),
+                what + ": " + (failure == null ? "no response yet" : failure.getMessage()),
                 new ErrorDetails(reason, Outcome.NOT_APPLIED, true, Map.of()),
                 failure);
     }

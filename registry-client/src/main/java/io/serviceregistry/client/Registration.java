@@ -98,7 +98,7 @@ public final class Registration implements AutoCloseable {
         }
         if (state instanceof RegistrationState.Fenced) {
             ErrorDetails details = new ErrorDetails(ErrorReason.LEASE_REPLACED, Outcome.NOT_APPLIED, false, Map.of());
-            throw new LeaseReplacedException("a newer registration holds " + spec().key(), details, null);
+            throw new LeaseReplacedException("a newer registration has replaced " + spec().key(), details, null);
         }
         if (state instanceof RegistrationState.Closed) {
             throw new IllegalStateException("registration: closed (expected: open)");

@@ -32,7 +32,7 @@ public final class Token {
     public static Token generate(String name) {
         if (!NAME.matcher(name).matches()) {
             // The message omits the value, which may be a secret token passed by mistake.
-            throw new IllegalArgumentException("the token's name is wrong (expected: 1..64 of [A-Za-z0-9._-])");
+            throw new IllegalArgumentException("invalid token name (expected: 1..64 of [A-Za-z0-9._-])");
         }
         byte[] secret = new byte[SECRET_BYTES];
         RANDOM.nextBytes(secret);

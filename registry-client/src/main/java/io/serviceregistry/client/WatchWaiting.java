@@ -32,8 +32,7 @@ final class WatchWaiting {
         }
         if (state instanceof WatchState.Connecting connecting) {
             throw Overdue.because(
-                    "the watch of " + watch.query().services() + " has heard of no state after " + timeout.toMillis()
-                            + " ms",
+                    "the watch of " + watch.query().services() + " is not in sync after " + timeout.toMillis() + " ms",
                     connecting.cause());
         }
     }

@@ -31,7 +31,7 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.serviceregistry.proto.log..", "io.serviceregistry.proto.peer..")
             .allowEmptyShould(true)
-            .because("what nodes say to each other and to their disks may change with every release");
+            .because("the peer protocol and the log format may change with every release");
 
     @ArchTest
     static final ArchRule clientDoesNotKnowTheNode = noClasses()
@@ -56,7 +56,7 @@ class ArchitectureTest {
             .that(describe("belong to the public API", ArchitectureTest::isPublicApi))
             .should(mentionNothingInternal())
             .allowEmptyShould(true)
-            .because("applications compile against what they can see, and then it can no longer change");
+            .because("a type that applications compile against can no longer change");
 
     @ArchTest
     static final ArchRule publicFieldsExposeNothingInternal = ArchRuleDefinition.noFields()
@@ -89,7 +89,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.netty..", "com.google..")
-            .because("how the registry is spoken to is nothing an application should compile against");
+            .because("applications should not compile against the client's transport");
 
     @ArchTest
     static final ArchRule micrometerIsSeenOnlyByMetrics = noClasses()
@@ -112,7 +112,7 @@ class ArchitectureTest {
                     "io.micrometer..",
                     "java..",
                     "org.jspecify..")
-            .because("metrics for another library can be made of the same");
+            .because("bindings for other metrics libraries must be possible with the public API");
 
     @ArchTest
     static final ArchRule namesSayWhat = noClasses()

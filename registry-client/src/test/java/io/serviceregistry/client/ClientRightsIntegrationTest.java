@@ -155,7 +155,7 @@ class ClientRightsIntegrationTest {
 
         assertThat(keep().awaitRegistered(PATIENCE).leaseId()).isPositive();
         assertThat(node.received(GetInstanceRequest.class))
-                .as("he looks again, as he may have the right by now")
+                .as("the client reads again, as it may have the permission by now")
                 .hasSizeGreaterThan(1);
     }
 

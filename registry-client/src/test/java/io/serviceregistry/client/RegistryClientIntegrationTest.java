@@ -271,7 +271,7 @@ class RegistryClientIntegrationTest {
                 assertThat(instances).hasSize(3);
             }
             assertThat(node.received(DiscoverRequest.class).get(2).getLimit())
-                    .as("a service may be too large for one answer")
+                    .as("a service may be too large for one response")
                     .isEqualTo(1_000);
         }
 

@@ -35,10 +35,10 @@ final class ConfiguredClient {
     private static Optional<ClientTls> findTls(ServiceRegistryProperties properties) {
         Path cert = properties.cert();
         if (cert == null && properties.key() != null) {
-            throw wrong("key", properties.key(), "it goes with serviceregistry.cert");
+            throw wrong("key", properties.key(), "requires serviceregistry.cert");
         }
         if (cert != null && properties.ca() == null) {
-            throw wrong("cert", cert, "it needs TLS: set serviceregistry.ca");
+            throw wrong("cert", cert, "requires TLS: set serviceregistry.ca");
         }
         return Optional.ofNullable(properties.ca())
                 .map(ClientTls::trusting)
@@ -55,7 +55,7 @@ final class ConfiguredClient {
             case "TLS key" -> wrong("key", properties.key(), message);
             // Avoid InvalidConfigurationPropertyValueException: Spring Boot prints the value, which may be the token
             // itself.
-            case "token file" -> new IllegalArgumentException("serviceregistry.token-file is wrong; " + message);
+            case "token file" -> new IllegalArgumentException("serviceregistry.token-file is invalid; " + message);
             default -> wrong("addresses", properties.addresses(), message);
         };
     }

@@ -119,7 +119,7 @@ final class FollowedServices {
             return String.valueOf(state.refusal().get().getMessage());
         }
         return state instanceof WatchState.Connecting connecting && connecting.cause() != null
-                ? "no answer of the registry yet: " + connecting.cause().getMessage()
-                : "no answer of the registry yet";
+                ? "no response from the registry yet: " + connecting.cause().getMessage()
+                : "no response from the registry yet";
     }
 }

@@ -88,7 +88,7 @@ final class SelfDescription {
             throw new InvalidConfigurationPropertyValueException(
                     "spring.application.name",
                     "",
-                    "others find the application by this name in the registry; to leave it unregistered, set"
+                    "required as the service name in the registry; to skip the registration, set"
                             + " serviceregistry.registration.enabled=false");
         }
         InstanceProperties.check(self);

@@ -41,7 +41,7 @@ class ExamplesClusterTest {
     /** The status line that the order service prints every second. */
     private record Second(int failed, String chargedBy, boolean connected) {
         private static final Pattern LINE =
-                Pattern.compile("o1: orders \\d+, failed (\\d+).* \\| (.*) \\| registry (connected|away).*");
+                Pattern.compile("o1: orders \\d+, failed (\\d+).* \\| (.*) \\| registry (connected|unreachable).*");
 
         static Second well(String chargedBy) {
             return new Second(0, chargedBy, true);
@@ -125,9 +125,9 @@ class ExamplesClusterTest {
         nodes.ids().forEach(nodes::kill);
         orders.awaitSeconds(
                 4, second -> !second.connected() && second.chargedBy().equals("p1, p2"));
-        awaitLine(first, "p1: the registry is away; working on");
+        awaitLine(first, "p1: the registry is unreachable; still serving");
         ExampleProcess other = start("order", "--id", "o2", "--cache", views.toString());
-        awaitLine(other, "o2: .* failed 0 \\| p1 \\d+, p2 \\d+ \\| registry away.*, view of an earlier process .*");
+        awaitLine(other, "o2: .* failed 0 \\| p1 \\d+, p2 \\d+ \\| registry unreachable.*, cached view .*");
         nodes.ids().forEach(nodes::start);
         awaitLine(first, "p1: the registry is back, lease \\d+");
         awaitLine(second, "p2: the registry is back, lease \\d+");
@@ -148,7 +148,7 @@ class ExamplesClusterTest {
         assertThat(first.lines())
                 .last()
                 .asString()
-                .matches("p1: stopped(, unknown to the registry)?, \\d+ orders charged");
+                .matches("p1: stopped(, registry not notified)?, \\d+ orders charged");
         assertThat(total(first, "(\\d+) orders charged")).isEqualTo(total(orders.process(), "p1 (\\d+)"));
         assertThat(total(second, "(\\d+) orders charged")).isEqualTo(total(orders.process(), "p2 (\\d+)"));
     }

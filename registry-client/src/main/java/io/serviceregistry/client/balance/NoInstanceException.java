@@ -49,11 +49,11 @@ public final class NoInstanceException extends RuntimeException {
 
     private static String why(ServiceSnapshot snapshot, int tried) {
         if (snapshot.source() == ServiceSnapshot.Source.NONE) {
-            return "nothing is known of it yet";
+            return "its instances have not been loaded yet";
         }
         if (tried > 0) {
             return tried + " tried, and no other is left";
         }
-        return snapshot.whyNoneHealthy().map(EmptyReason::name).orElse("a stage left none");
+        return snapshot.whyNoneHealthy().map(EmptyReason::name).orElse("a stage filtered out all instances");
     }
 }

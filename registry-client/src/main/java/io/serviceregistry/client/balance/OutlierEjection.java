@@ -102,7 +102,7 @@ public final class OutlierEjection implements Stage, CallListener {
                 .toList();
         ejected = out.subList(0, Math.min(out.size(), limits.most(instances.size())));
         if (ejected.isEmpty()) {
-            return new Selection(instances, NONE_EJECTED, out.size() + " of " + instances.size() + " fail");
+            return new Selection(instances, NONE_EJECTED, out.size() + " of " + instances.size() + " failing");
         }
         Set<RegistrationId> gone = ejected.stream().map(RegistrationId::of).collect(Collectors.toSet());
         return new Selection(
@@ -110,7 +110,7 @@ public final class OutlierEjection implements Stage, CallListener {
                         .filter(instance -> !gone.contains(RegistrationId.of(instance)))
                         .toList(),
                 EJECTED,
-                ejected.size() + " of the " + out.size() + " that fail, among " + instances.size());
+                ejected.size() + " of " + out.size() + " failing, " + instances.size() + " in total");
     }
 
     /** Returns the current epoch, after advancing it if an ejection has ended. */

@@ -56,7 +56,7 @@ public record PanicRule(double below) implements Stage {
         return new Selection(
                 callable,
                 PANIC,
-                healthy.size() + " healthy of " + callable.size() + " that could answer"
+                healthy.size() + " healthy of " + callable.size() + " eligible"
                         + (healthy.isEmpty() ? "" : ", a share below " + below));
     }
 
@@ -91,7 +91,7 @@ public record PanicRule(double below) implements Stage {
         return new Selection(
                 called,
                 HEALTHY,
-                healthy.size() + " healthy, " + callable + " that could answer, " + all.size() + " known"
-                        + (last == 0 ? "" : ", " + last + " held and left for last"));
+                healthy.size() + " healthy, " + callable + " eligible, " + all.size() + " known"
+                        + (last == 0 ? "" : ", " + last + " expired and used as a last resort"));
     }
 }

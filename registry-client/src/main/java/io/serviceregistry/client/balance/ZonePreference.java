@@ -47,13 +47,13 @@ public record ZonePreference(String zone, int minInZone) implements Stage {
     @Override
     public Selection select(List<Instance> instances) {
         if (zone.isEmpty()) {
-            return new Selection(instances, NO_ZONE, "the caller names no zone");
+            return new Selection(instances, NO_ZONE, "the caller has no zone");
         }
         List<Instance> near = instances.stream()
                 .filter(instance -> instance.spec().zone().equals(zone))
                 .toList();
         long healthy = near.stream().filter(Instance::healthy).count();
-        String detail = healthy + " healthy in zone " + zone + ", enough are " + minInZone;
+        String detail = healthy + " healthy in zone " + zone + ", minimum " + minInZone;
         return healthy >= minInZone
                 ? new Selection(near, IN_ZONE, detail)
                 : new Selection(instances, SPILL_OVER, detail);

@@ -53,7 +53,7 @@ record InstanceAddresses(List<EquivalentAddressGroup> groups, boolean awaited) {
         Optional<EndpointUri> read = chosen.flatMap(each -> EndpointUri.read(each.uri()));
         if (read.isEmpty()) {
             log.debug(
-                    "{} cannot be called at {} (expected: scheme://host:port)",
+                    "Skipping instance {}: cannot connect to {} (expected: scheme://host:port)",
                     instance.key(),
                     chosen.map(Endpoint::uri).orElse("any endpoint"));
         }

@@ -118,7 +118,7 @@ final class KnownHosts implements AutoCloseable {
         try {
             return List.of(InetAddress.getByName(address)); // an IP literal needs no DNS query
         } catch (UnknownHostException e) {
-            log.debug("{} is no address", address, e);
+            log.debug("Invalid IP address {}", address, e);
             return List.of();
         }
     }
@@ -146,7 +146,7 @@ final class KnownHosts implements AutoCloseable {
             try {
                 executor.execute(() -> work(first));
             } catch (RuntimeException | Error e) { // a pool that cannot start a thread throws an Error
-                log.debug("{} is looked up later", first, e);
+                log.debug("Failed to start the DNS lookup of {}; will retry", first, e);
                 dismiss(first);
                 later.execute(this::startWorkers);
                 return;
@@ -189,7 +189,7 @@ final class KnownHosts implements AutoCloseable {
         try {
             return List.of(lookUp.addresses(name));
         } catch (UnknownHostException | RuntimeException | Error e) {
-            log.debug("{} was not found", name, e);
+            log.debug("Failed to resolve host {}", name, e);
             return List.of();
         }
     }
@@ -205,7 +205,7 @@ final class KnownHosts implements AutoCloseable {
         boolean first = !host.wasLookedUp;
         boolean moved = !found.isEmpty() && !new HashSet<>(found).equals(new HashSet<>(host.addresses));
         if (first && found.isEmpty()) {
-            log.warn("No address is known of the host {}: instances there get no calls until one is", name);
+            log.warn("Failed to resolve host {}: its instances receive no calls until it resolves", name);
         }
         host.isUnderWay = false;
         host.wasLookedUp = true;

@@ -220,7 +220,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
 
     private StatusOr<List<EquivalentAddressGroup>> failure(Throwable e) {
         return StatusOr.fromStatus(Status.UNAVAILABLE
-                .withDescription("the registry cannot be asked for " + name() + ": " + e.getMessage())
+                .withDescription("failed to resolve " + name() + ": " + e.getMessage())
                 .withCause(e));
     }
 
@@ -239,16 +239,16 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
 
     private String why(ServiceSnapshot known, WatchState state, boolean awaited) {
         if (state instanceof WatchState.Rejected rejected) {
-            return "the registry refuses to be asked for " + name() + ": "
+            return "the registry rejected the query for " + name() + ": "
                     + rejected.cause().getMessage();
         }
         if (state.refusal().isPresent()) {
-            return "the registry refuses this caller: " + state.refusal().get().getMessage();
+            return "the registry denied access: " + state.refusal().get().getMessage();
         }
         if (known.source() == ServiceSnapshot.Source.NONE) {
-            return "the registry has not been reached, and nothing is known of " + name();
+            return "the registry has not been reached, and no instances are cached for " + name();
         }
-        String reason = awaited ? "its hosts are being looked up" : "none has an address";
+        String reason = awaited ? "DNS lookups are in progress" : "none has an address";
         return "no instance of " + name() + " can be called: "
                 + known.whyNoneHealthy().map(EmptyReason::name).orElse(reason);
     }

@@ -2,26 +2,26 @@ package io.serviceregistry.client.metrics;
 
 /** The names and descriptions of all client metrics. {@code docs/client.md} lists them. */
 enum Metric {
-    CALLS("registry.client.calls", "Calls to the registry, by method and outcome, and how long they took"),
-    ATTEMPTS("registry.client.call.attempts", "Requests sent, or tried to be sent, for calls, by method"),
+    CALLS("registry.client.calls", "Count and duration of calls to the registry, by method and outcome"),
+    ATTEMPTS("registry.client.call.attempts", "Call attempts, including retries, by method"),
     RETRIES("registry.client.call.retries", "Attempts after the first one of a call, by method"),
-    LEASES("registry.client.leases", "Leases kept alive"),
+    LEASES("registry.client.leases", "Leases being renewed automatically"),
     RENEWALS_SENT("registry.client.renewals.sent", "Renewals sent, counted by lease and attempt"),
-    RENEWALS("registry.client.renewals", "What became of renewals, counted by lease and attempt"),
-    REGISTRATIONS("registry.client.registrations", "Registrations kept, by state"),
-    REGISTRATIONS_ENDED("registry.client.registrations.ended", "Registrations that ended for good, by last state"),
-    LEASES_LOST("registry.client.leases.lost", "Leases that the registry no longer knew"),
-    RE_REGISTRATIONS("registry.client.reregistrations", "Registrations granted after the first one of an instance"),
-    WATCHES("registry.client.watches", "Watches open, by state, those of views left out"),
-    VIEWS("registry.client.views", "Views open, by state"),
-    VIEW_SOURCES("registry.client.views.source", "Views open, by where what they know is from"),
-    VIEWS_OLDEST_AGE("registry.client.views.oldest.age", "The age of the oldest of what any view knows"),
+    RENEWALS("registry.client.renewals", "Renewal results, counted by lease and attempt"),
+    REGISTRATIONS("registry.client.registrations", "Active registrations, by state"),
+    REGISTRATIONS_ENDED("registry.client.registrations.ended", "Registrations that stopped, by final state"),
+    LEASES_LOST("registry.client.leases.lost", "Leases that the registry reported as unknown"),
+    RE_REGISTRATIONS("registry.client.reregistrations", "Re-registrations after a lost lease"),
+    WATCHES("registry.client.watches", "Open watches by state, excluding those of views"),
+    VIEWS("registry.client.views", "Open views, by state"),
+    VIEW_SOURCES("registry.client.views.source", "Open views, by data source"),
+    VIEWS_OLDEST_AGE("registry.client.views.oldest.age", "Maximum staleness among all views"),
     STREAMS("registry.client.streams.opened", "Streams opened for watches and views"),
-    RECONNECTS("registry.client.streams.reconnects", "Streams opened to go on after one was lost"),
-    RESYNCS("registry.client.streams.resyncs", "Watches and views told everything anew"),
-    VIEW_AGE("registry.client.view.age", "How old what a view knows may be"),
-    VIEW_FOLLOWING("registry.client.view.following", "1 while a view hears of every change, 0 otherwise"),
-    VIEW_INSTANCES("registry.client.view.instances", "Instances that a view knows, by whether they are healthy");
+    RECONNECTS("registry.client.streams.reconnects", "Streams opened to resume a lost stream"),
+    RESYNCS("registry.client.streams.resyncs", "Full resyncs of watches and views"),
+    VIEW_AGE("registry.client.view.age", "Maximum staleness of the view"),
+    VIEW_FOLLOWING("registry.client.view.following", "1 while the view is in sync, 0 otherwise"),
+    VIEW_INSTANCES("registry.client.view.instances", "Instances in the view, by health");
 
     private final String meter;
     private final String description;

@@ -79,7 +79,7 @@ class BalancerTest {
             assertThat(none)
                     .hasMessage("No instance of payments to call: ALL_DRAINING; ServiceSnapshot[source=REGISTRY,"
                             + " revision=7, healthy=0, all=1, whyNoneHealthy=ALL_DRAINING];"
-                            + " stages: [healthy, leaving 0: 0 healthy, 0 that could answer, 1 known]");
+                            + " stages: [healthy, leaving 0: 0 healthy, 0 eligible, 1 known]");
         }
 
         @Test
@@ -88,7 +88,7 @@ class BalancerTest {
             NoInstanceException none = catchThrowableOfType(NoInstanceException.class, balancer::choose);
             assertThat(none.source()).isEqualTo(ServiceSnapshot.Source.NONE);
             assertThat(none.whyNoneHealthy()).isEmpty();
-            assertThat(none).hasMessageContaining("nothing is known of it yet");
+            assertThat(none).hasMessageContaining("its instances have not been loaded yet");
         }
 
         @Test
@@ -98,7 +98,7 @@ class BalancerTest {
                     .build();
             assertThatThrownBy(picky::choose)
                     .isInstanceOf(NoInstanceException.class)
-                    .hasMessageContaining("a stage left none")
+                    .hasMessageContaining("a stage filtered out all instances")
                     .hasMessageContaining("picky, leaving 0: none is good enough");
         }
 

@@ -151,7 +151,7 @@ class OutlierEjectionTest {
             }
             Selection selection = ejection.select(four);
             assertThat(ids(selection.instances())).containsExactly("a", "b");
-            assertThat(selection).hasToString("ejected, leaving 2: 2 of the 4 that fail, among 4");
+            assertThat(selection).hasToString("ejected, leaving 2: 2 of 4 failing, 4 in total");
         }
     }
 

@@ -41,7 +41,7 @@ class PanicRuleTest {
                 with(LAPSED, up("lapsed"))));
         assertThat(ids(selection.instances())).containsExactly("up", "warn");
         assertThat(selection)
-                .hasToString("healthy, leaving 2: 3 healthy, 5 that could answer, 5 known, 1 held and left for last");
+                .hasToString("healthy, leaving 2: 3 healthy, 5 eligible, 5 known, 1 expired and used as a last resort");
     }
 
     @Test
@@ -68,7 +68,7 @@ class PanicRuleTest {
                 with(DRAINING, up("draining")),
                 with(OUT_OF_SERVICE, up("out"))));
         assertThat(ids(selection.instances())).containsExactly("down", "lapsed", "unrecognized");
-        assertThat(selection).hasToString("panic, leaving 3: 0 healthy of 3 that could answer");
+        assertThat(selection).hasToString("panic, leaving 3: 0 healthy of 3 eligible");
     }
 
     @Test
@@ -108,7 +108,7 @@ class PanicRuleTest {
         List<Instance> instances = List.of(up("a"), with(DOWN, up("b")), with(DOWN, up("c")), with(DOWN, up("d")));
         assertThat(new PanicRule(0.25).select(instances).verdict()).isEqualTo(PanicRule.HEALTHY);
         assertThat(new PanicRule(0.26).select(instances))
-                .hasToString("panic, leaving 4: 1 healthy of 4 that could answer, a share below 0.26");
+                .hasToString("panic, leaving 4: 1 healthy of 4 eligible, a share below 0.26");
     }
 
     @Test

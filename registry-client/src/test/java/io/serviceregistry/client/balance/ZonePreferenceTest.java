@@ -22,7 +22,7 @@ class ZonePreferenceTest {
     void callsStayInTheZone() {
         Selection selection = ZonePreference.of("a").select(three);
         assertThat(ids(selection.instances())).containsExactly("a-1", "a-2");
-        assertThat(selection).hasToString("in zone, leaving 2: 2 healthy in zone a, enough are 1");
+        assertThat(selection).hasToString("in zone, leaving 2: 2 healthy in zone a, minimum 1");
     }
 
     @Test

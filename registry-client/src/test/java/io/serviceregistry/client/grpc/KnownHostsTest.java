@@ -48,7 +48,7 @@ class KnownHostsTest {
         runThreads();
         assertThat(news).hasValue(1);
         assertThat(hosts.of(Set.of("h"))).isEqualTo(new KnownHosts.Answer(names, false));
-        assertThat(threads).as("what is known is not asked for again").isEmpty();
+        assertThat(threads).as("a cached name is not looked up again").isEmpty();
     }
 
     @Test
@@ -58,7 +58,7 @@ class KnownHostsTest {
         assertThat(hosts.of(Set.of("h"))).isEqualTo(new KnownHosts.Answer(Map.of(), false));
         runLater();
         runThreads();
-        assertThat(news).as("that it is not found is news once").hasValue(1);
+        assertThat(news).as("only the first failure is notified").hasValue(1);
         names.put("h", List.of(address(10, 0, 0, 1)));
         runLater();
         runThreads();

@@ -292,11 +292,11 @@ class RegistryNameResolverIntegrationTest {
             assertThat(NamedServer.who(channel)).isEqualTo("one");
             closing.close();
             assertThat(NamedServer.who(channel))
-                    .as("it stays with what it knows")
+                    .as("the channel keeps its last addresses")
                     .isEqualTo("one");
             channel.enterIdle(); // as gRPC does after 30 minutes without a call
             assertThatThrownBy(() -> NamedServer.who(channel))
-                    .hasMessageStartingWith("UNAVAILABLE: the registry cannot be asked for default/closed: client")
+                    .hasMessageStartingWith("UNAVAILABLE: failed to resolve default/closed: client")
                     .hasMessageContaining("closed");
         } finally {
             channel.shutdownNow();
@@ -315,7 +315,7 @@ class RegistryNameResolverIntegrationTest {
         try {
             for (ManagedChannel channel : List.of(byQuery, byHealth)) {
                 assertThatThrownBy(() -> NamedServer.who(channel))
-                        .hasMessage("UNAVAILABLE: the registry cannot be asked for default/defective: a defect");
+                        .hasMessage("UNAVAILABLE: failed to resolve default/defective: a defect");
             }
             fails.set(false);
             for (ManagedChannel channel : List.of(byQuery, byHealth)) {

@@ -184,7 +184,7 @@ class RegistryClientMetricsIntegrationTest {
             });
             assertThat(value("registry.client.views", "state", "following")).isZero();
             assertThat(value("registry.client.views.source", "source", "registry"))
-                    .as("it serves what it knows")
+                    .as("the view keeps its last data")
                     .isEqualTo(1);
             double age = value("registry.client.views.oldest.age");
             await().untilAsserted(() -> {

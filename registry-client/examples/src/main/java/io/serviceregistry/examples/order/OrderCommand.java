@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
         name = "order",
         mixinStandardHelpOptions = true,
         description = {
-            "Place orders, and have each charged by an instance of the service 'payment'.",
-            "Each second it says how many, by whom, and whether the registry is there."
+            "Place orders and charge each at an instance of the service 'payment'.",
+            "Prints the orders per payment instance and the registry connection state every second."
         })
 public final class OrderCommand implements Callable<Integer> {
 
@@ -36,35 +36,34 @@ public final class OrderCommand implements Callable<Integer> {
             names = "--id",
             paramLabel = "ID",
             defaultValue = "o1",
-            description = "The instance within its service; default: ${DEFAULT-VALUE}.")
+            description = "Instance id; default: ${DEFAULT-VALUE}.")
     private String id = "";
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "5",
-            description = "Orders a second, up to 1000; default: ${DEFAULT-VALUE}.")
+            description = "Orders per second, up to 1000; default: ${DEFAULT-VALUE}.")
     private int rate;
 
     @Option(
             names = "--attempts",
             paramLabel = "1..5",
             defaultValue = "5",
-            description = "How often to try a charge at most; default: ${DEFAULT-VALUE}.")
+            description = "Maximum number of attempts per charge; default: ${DEFAULT-VALUE}.")
     private int attempts;
 
     @Option(
             names = "--deadline",
             paramLabel = "SECONDS",
             defaultValue = "2",
-            description = "How long a charge may take, all attempts included; default: ${DEFAULT-VALUE}.")
+            description = "Deadline of a charge, including retries; default: ${DEFAULT-VALUE}.")
     private int deadlineSeconds;
 
     @Option(
             names = "--cache",
             paramLabel = "DIR",
-            description =
-                    "Where to keep what is known of the payment service, to begin with it when the registry is away.")
+            description = "Directory that caches the payment instances, for starting while the registry is down.")
     private @Nullable Path cache;
 
     @Mixin

@@ -26,12 +26,12 @@ final class RegistryReport {
 
     private String line(WatchState state, ServiceSnapshot known, Optional<Duration> age) {
         String registry = state instanceof WatchState.Connecting away
-                ? (state.refusal().isPresent() ? "refusing for " : "away for ")
+                ? (state.refusal().isPresent() ? "denying access for " : "unreachable for ")
                         + seconds(Duration.between(away.since(), clock.instant()))
-                : state instanceof WatchState.Following ? "connected" : "done with";
-        String source = known.source() == ServiceSnapshot.Source.CACHE ? "view of an earlier process" : "view";
+                : state instanceof WatchState.Following ? "connected" : "watch closed";
+        String source = known.source() == ServiceSnapshot.Source.CACHE ? "cached view" : "view";
         return "registry " + registry + ", "
-                + age.map(old -> source + ' ' + seconds(old) + " old").orElse("nothing known yet");
+                + age.map(old -> source + ' ' + seconds(old) + " old").orElse("no data yet");
     }
 
     private static String seconds(Duration duration) {

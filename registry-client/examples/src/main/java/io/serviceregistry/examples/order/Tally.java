@@ -30,7 +30,7 @@ final class Tally {
                 .collect(Collectors.joining(", "));
         String line = "orders " + orders + ", failed " + failed
                 + (failed == 0 ? "" : " (" + lastFailure + ')')
-                + " | " + (byInstance.isEmpty() ? "charged by nobody" : byInstance);
+                + " | " + (byInstance.isEmpty() ? "none charged" : byInstance);
         charged.clear();
         failed = 0;
         return line;

@@ -37,7 +37,7 @@ final class Departure {
         boolean known = isKnown(registration.updateStatus(ReportedStatus.DRAINING));
         boolean answered = isStopped();
         client.close(); // deregisters
-        return (answered ? "stopped" : "stopped with calls in flight") + (known ? "" : ", unknown to the registry");
+        return (answered ? "stopped" : "stopped with calls in flight") + (known ? "" : ", registry not notified");
     }
 
     private static boolean isKnown(Future<?> draining) {

@@ -25,22 +25,22 @@ import picocli.CommandLine.Option;
         name = "payment",
         mixinStandardHelpOptions = true,
         description = {
-            "Take payments, as an instance of the service 'payment'.",
-            "On Ctrl-C or SIGTERM it leaves the registry first, and ends when all calls are answered."
+            "Accept payments as an instance of the service 'payment'.",
+            "On Ctrl-C or SIGTERM it reports DRAINING, finishes its calls, and deregisters."
         })
 public final class PaymentCommand implements Callable<Integer> {
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "The instance within its service.")
+    @Option(names = "--id", required = true, paramLabel = "ID", description = "Instance id.")
     private String id = "";
 
-    @Option(names = "--port", paramLabel = "PORT", description = "Where to take calls; default: any that is free.")
+    @Option(names = "--port", paramLabel = "PORT", description = "Port to listen on; default: any free port.")
     private int port;
 
     @Option(
             names = "--host",
             paramLabel = "HOST",
             defaultValue = "127.0.0.1",
-            description = "Where to take calls, and where others reach it; default: ${DEFAULT-VALUE}.")
+            description = "Address to listen on and to register; default: ${DEFAULT-VALUE}.")
     private InetAddress host = InetAddress.getLoopbackAddress();
 
     @Option(names = "--zone", paramLabel = "ZONE", description = "The failure domain; default: none.")
@@ -50,7 +50,7 @@ public final class PaymentCommand implements Callable<Integer> {
             names = "--weight",
             paramLabel = "N",
             defaultValue = "100",
-            description = "Its share of the calls, for callers that go by it; default: ${DEFAULT-VALUE}.")
+            description = "Weight for weighted load balancing; default: ${DEFAULT-VALUE}.")
     private int weight;
 
     @Option(
@@ -75,7 +75,7 @@ public final class PaymentCommand implements Callable<Integer> {
                 .build()
                 .start();
         String address = host.getHostAddress() + ':' + server.getPort();
-        say("process " + ProcessHandle.current().pid() + " takes calls at " + address);
+        say("process " + ProcessHandle.current().pid() + " listening on " + address);
 
         // Register only after the server has started. The client then keeps the instance registered through registry
         // outages.

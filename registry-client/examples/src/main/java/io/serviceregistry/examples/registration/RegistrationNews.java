@@ -27,13 +27,13 @@ public final class RegistrationNews implements RegistrationListener {
             refused = false;
             out.accept(howRegistered(previous) + ", lease " + registered.leaseId());
         } else if (current instanceof RegistrationState.Unreachable && !refused) {
-            out.accept("the registry is away; working on");
+            out.accept("the registry is unreachable; still serving");
         } else if (current instanceof RegistrationState.Registering again && again.previousLeaseId() != 0) {
-            out.accept("the registry does not know lease " + again.previousLeaseId() + "; registering again");
+            out.accept("lease " + again.previousLeaseId() + " is unknown to the registry; registering again");
         } else if (current instanceof RegistrationState.Fenced) {
-            out.accept("another process has registered under this id; ending");
+            out.accept("another process has registered under this id; exiting");
         } else if (current instanceof RegistrationState.Rejected rejected) {
-            out.accept("refused: " + rejected.cause().getMessage());
+            out.accept("rejected: " + rejected.cause().getMessage());
         }
         if (current.isFinal()) {
             end.complete(current);
@@ -51,12 +51,12 @@ public final class RegistrationNews implements RegistrationListener {
     @Override
     public void refused(AccessRefusedException refusal) {
         refused = true;
-        out.accept("refused, and trying on: " + refusal.getMessage());
+        out.accept("access denied, retrying: " + refusal.getMessage());
     }
 
     @Override
     public void recovered(long leaseId) {
-        out.accept("lease " + leaseId + " had lapsed and is alive again");
+        out.accept("lease " + leaseId + " had expired and is valid again");
     }
 
     /** Returns a future that completes if the registration is fenced, rejected or closed, which may never happen. */

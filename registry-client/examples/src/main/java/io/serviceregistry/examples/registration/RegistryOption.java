@@ -17,7 +17,7 @@ public final class RegistryOption {
             split = ",",
             paramLabel = "HOST:PORT",
             defaultValue = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403",
-            description = "The nodes of the registry; default: those of 'registryctl cluster up'.")
+            description = "Addresses of the registry nodes; default: those of 'registryctl cluster up'.")
     private List<String> addresses = List.of();
 
     @Option(
@@ -25,7 +25,7 @@ public final class RegistryOption {
             paramLabel = "FILE",
             defaultValue = "${env:REGISTRY_CA:-}",
             description = {
-                "Speak TLS to the registry, and trust this CA; 'system' for the JVM's roots.",
+                "Connect with TLS and trust this CA; 'system' for the JVM's trust store.",
                 "Default: REGISTRY_CA, then that of 'registryctl cluster up --tls'."
             })
     private String ca = "";

@@ -19,6 +19,6 @@ class TallyTest {
 
         tally.charged("p1");
         assertThat(tally.take()).isEqualTo("orders 1, failed 0 | p1 1");
-        assertThat(tally.take()).isEqualTo("orders 0, failed 0 | charged by nobody");
+        assertThat(tally.take()).isEqualTo("orders 0, failed 0 | none charged");
     }
 }

@@ -35,7 +35,7 @@ class ChargesTest {
         assertThat(charges.charge("first", 1)).as("the limit is met").isEqualTo(first);
 
         charges.charge("one more", 1);
-        assertThat(charges.charge("first", 1)).as("asked for lately").isEqualTo(first);
+        assertThat(charges.charge("first", 1)).as("recently used").isEqualTo(first);
         assertThat(charges.charge("second", 1).paymentId())
                 .as("forgotten: charged again")
                 .isNotEqualTo("pay-2");

@@ -28,9 +28,9 @@ class RegistrationNewsTest {
         assertThat(said)
                 .containsExactly(
                         "registered, lease 7",
-                        "the registry is away; working on",
+                        "the registry is unreachable; still serving",
                         "the registry is back, lease 7",
-                        "the registry does not know lease 7; registering again",
+                        "lease 7 is unknown to the registry; registering again",
                         "registered again, lease 8");
     }
 
