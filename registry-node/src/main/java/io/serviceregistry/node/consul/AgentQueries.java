@@ -15,7 +15,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What an agent would say of the services on the caller's node. Linearizable: a caller looks here for what he has just registered. */
+/**
+ * Serves the {@code /v1/agent} reads of the services and checks on the caller's Consul node. The reads are linearizable, because clients
+ * use them to verify a registration that they have just made.
+ */
 record AgentQueries(Catalogs catalogs, Answers answers, Shapes shapes) {
     CompletableFuture<HttpResponse> services(Call call) {
         Predicate<JsonNode> filter = FilterText.read(call, FilterText.OF_SERVICE);

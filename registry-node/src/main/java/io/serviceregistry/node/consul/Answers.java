@@ -18,14 +18,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Builds JSON responses on one thread. A change that wakes a thousand callers is written once. Thread-safe. */
+/**
+ * Builds the JSON responses of the Consul API on one thread. Identical blocking queries that are woken by the same change share one encoded
+ * response. Thread-safe.
+ */
 final class Answers {
-    /** The estimate for one instance. */
+    /** Estimated response size per instance, in bytes. */
     private static final int INSTANCE_BYTES = 1 << 10;
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** Rows that are written one by one, so that a long list is never in memory as a tree. */
+    /** The elements of a JSON array, written one at a time so that a long list is never in memory as a tree. */
     record Rows(Stream<byte[]> stream) {
         static Rows of(Stream<? extends JsonNode> rows) {
             return new Rows(rows.map(Answers::bytes));
@@ -40,13 +43,16 @@ final class Answers {
         this.shared = new SharedResponses(thread);
     }
 
-    /** A response of at least this index. It is built from the newest state, so it serves all callers that wait for it. */
+    /**
+     * Returns a shared response whose Consul index is at least {@code leastIndex}. The response is built from the newest state, so it is
+     * valid for all requests that wait for it.
+     */
     CompletableFuture<SharedResponses.Response> shared(
             Call call, String key, long leastIndex, int instances, Supplier<SharedResponses.Content> newest) {
         return shared.get(call.context(), key, leastIndex, estimate(instances), newest);
     }
 
-    /** Builds a response for one caller alone. */
+    /** Builds a response that is not shared with other requests. */
     CompletableFuture<HttpResponse> single(Call call, int instances, Supplier<HttpResponse> response) {
         return CompletableFuture.supplyAsync(
                         () -> BudgetedResponses.build(call.context(), estimate(instances), response), thread)
@@ -61,7 +67,7 @@ final class Answers {
         return HttpResponse.of(status, MediaType.JSON, bytes(answer));
     }
 
-    /** The same within {@link #single}, for a response that may be large. */
+    /** Returns a JSON response that may be large and counts against the response memory limit. Must be called within {@link #single}. */
     static HttpResponse json(Call call, HttpStatus status, Object answer) {
         return BudgetedResponses.send(
                 call.context(),
@@ -69,7 +75,7 @@ final class Answers {
                 body(answer));
     }
 
-    /** {@code value} is {@link Rows}, or anything that Jackson writes. */
+    /** Returns a writer of {@code value} as JSON. The value is either {@link Rows} or any object that Jackson can serialize. */
     static ResponseBody.Writer body(Object value) {
         return out -> {
             if (!(value instanceof Rows rows)) {
@@ -88,12 +94,12 @@ final class Answers {
         };
     }
 
-    /** The inverse of {@link #bytes}. */
+    /** Parses JSON that {@link #bytes} produced. */
     static JsonNode tree(byte[] json) {
         try {
             return JSON.readTree(json);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // of JSON that this class wrote
+            throw new UncheckedIOException(e); // unreachable: this class wrote the JSON
         }
     }
 
@@ -101,7 +107,7 @@ final class Answers {
         try {
             return JSON.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e); // of plain values into memory
+            throw new UncheckedIOException(e); // unreachable: plain values are written to memory
         }
     }
 }

@@ -24,11 +24,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The frame of every write: looks at the catalog, writes on condition of what it saw, and begins again when somebody came between. Each
- * write of this door may be repeated without harm. Thread-safe, never blocks.
+ * Runs the writes of the Consul API with optimistic concurrency control: reads the catalog, writes conditionally, and retries on a
+ * conflict. All of these writes are idempotent. Thread-safe and non-blocking.
  */
 final class Attempts {
-    /** An instance has 16 checks at most, which its owner may all add at once. */
+    /** Maximum number of retries after write conflicts. A client may add all 16 checks of an instance concurrently. */
     private static final int MAX_CONFLICTS = 16;
 
     private static final Set<Rejection> CONFLICTS = EnumSet.of(
@@ -40,12 +40,12 @@ final class Attempts {
             Rejection.CHECK_NOT_FOUND,
             Rejection.OVERRIDE_NOT_FOUND);
 
-    /** Longer than a restart of all nodes. */
+    /** How long a registration is retried while the cluster is unavailable. Exceeds the time to restart all nodes. */
     private static final long HOLD_NANOS = Duration.ofMinutes(2).toNanos();
 
     private static final long PAUSE_MILLIS = 500;
 
-    /** Each has its request in memory. */
+    /** Maximum number of registrations that wait for the cluster to become available. Each keeps its request in memory. */
     private static final int MAX_HELD = 1_000;
 
     private final Catalogs catalogs;
@@ -61,7 +61,10 @@ final class Attempts {
         return attempt(call, write, MAX_CONFLICTS);
     }
 
-    /** The same, held until the cluster can take it: Spring Cloud Consul 5 ignores a refusal, and runs on unregistered. */
+    /**
+     * Runs a write like {@link #write}, and also retries transient failures for up to two minutes. Spring Cloud Consul 5 ignores a failed
+     * registration, and would keep running unregistered.
+     */
     CompletableFuture<Void> insist(Call call, Function<Seen, CompletableFuture<?>> write) {
         long untilNanos = clock.monotonicNanos() + HOLD_NANOS;
         return write(call, write)
@@ -70,7 +73,7 @@ final class Attempts {
                         : failedFuture(failure));
     }
 
-    /** One after the other: a node may have more instances than a lane has room. */
+    /** Writes the instances one at a time, because a Consul node may have more instances than a write queue can hold. */
     static CompletableFuture<?> each(Stream<Listing> listings, Function<Listing, CompletableFuture<?>> write) {
         CompletableFuture<?> done = completedFuture(true);
         for (Listing listing : listings.toList()) {

@@ -3,7 +3,7 @@ package io.serviceregistry.node.consul;
 import java.util.Set;
 import org.pcollections.TreePMap;
 
-/** For each name, some values in their order; a value stays until it was taken out as often as it was put in. Immutable. */
+/** An immutable sorted multimap with reference counts: a value stays under its key until it has been removed as often as it was added. */
 record Bags<V extends Comparable<V>>(TreePMap<String, TreePMap<V, Integer>> bags) {
     Bags() {
         this(TreePMap.empty());
@@ -17,7 +17,7 @@ record Bags<V extends Comparable<V>>(TreePMap<String, TreePMap<V, Integer>> bags
         return bag(name).keySet();
     }
 
-    /** Puts a value in with 1, takes it out with -1. */
+    /** Returns a copy with the value added if {@code times} is 1, or removed if it is -1. */
     Bags<V> add(String name, V value, int times) {
         TreePMap<V, Integer> bag = bag(name);
         int count = bag.getOrDefault(value, 0) + times;

@@ -39,29 +39,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies Consul's catalog here, and this one there, while this node leads. Confined to a thread of its own, which it blocks.
+ * Synchronizes the registry's catalog with that of a real Consul cluster, in both directions, while this node is the leader. Confined to a
+ * dedicated thread, which it blocks.
  *
- * <p>Each round compares both catalogs as they are, so a new leader needs nothing of the old one. Copies are marked on both sides: none is
- * copied back, and nothing else is replaced or removed. What cannot be read on both sides is left alone, and copies have no TTL,
- * so they outlast an outage of either side as they last stood.
+ * <p>Each round compares the current catalogs, so a new leader needs no state from the previous one. Copies are marked on both sides: a
+ * copy is never copied back, and only copies are replaced or removed. Entries that cannot be read on both sides are left unchanged. Copies
+ * have no TTL, so they keep their last state during an outage of either side.
  *
- * <p>Consul's servers may come back empty, to be filled by their agents. The bridge keeps a node in the catalog to notice that, and removes
- * nothing here while the node is missing.
+ * <p>Consul's servers may restart with an empty catalog, which their agents then refill. To detect that, the bridge registers a marker node
+ * in Consul, and removes no local copies while the marker is missing.
  */
 final class Bridge {
-    /** Agents fill a catalog every minute, or every three in a cluster of 512. */
+    /** How long Consul's agents get to refill an emptied catalog. They resync every minute, or every three in a cluster of 512 agents. */
     static final Duration REFILL = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
     static final Caller SELF = new Caller("", Duration.ofSeconds(10), Credentials.OF_THIS_NODE);
 
-    /** Their indexes move with any service and any check, and their answers are short. */
+    /** Consul paths that are polled to detect changes. Their indexes advance with any service or check, and their responses are small. */
     private static final List<String> SIGNS = List.of("catalog/services", "health/state/warning");
 
-    /** For what the signs do not show, and to try again what was refused. */
+    /** Maximum time between full comparisons, which catch changes that polling misses and retry rejected writes. */
     private static final Duration ROUND_AT_LEAST_EVERY = Duration.ofSeconds(15);
 
-    /** Enough to share an entry of the log, and little in a lane. */
+    /** Maximum number of concurrent registry writes: enough to be batched into one log entry, but too few to fill a write queue. */
     private static final int MAX_WRITES_AT_ONCE = 64;
 
     private final RemoteAgent agent;
@@ -93,7 +94,7 @@ final class Bridge {
         this.clock = clock;
     }
 
-    /** Throws nothing. */
+    /** Runs a synchronization round if this node is the leader and a round is due. Never throws. */
     void tick() {
         try {
             if (leads.getAsBoolean()) {
@@ -174,7 +175,11 @@ final class Bridge {
                         .equals(draft.checks().stream().map(Check::status).toList());
     }
 
-    /** Asked after the catalog was read, so that a loss in the middle of the reading shows too. */
+    /**
+     * Returns true if the bridge's marker node exists in Consul, so that removals are safe. Otherwise restores the marker once the agents
+     * have had time to refill the catalog, or if nothing would be removed. Called after the catalog was read, so that data loss during the
+     * read is detected too.
+     */
     private boolean isWhole(boolean missesNothing) throws IOException {
         String node = Export.ownNode(clusterId);
         if (agent.get("catalog/node/" + node).json().hasNonNull("Node")) {
@@ -231,7 +236,7 @@ final class Bridge {
             }
         }
         for (Export.Place place : left.keySet()) {
-            // The last copy takes its node along.
+            // Deregistering the last copy on an external Consul node removes the whole node.
             ObjectNode node = Shapes.object().put("Node", place.node());
             put(
                     "catalog/deregister",
@@ -250,7 +255,7 @@ final class Bridge {
                 && !listing.name().equalsIgnoreCase(CatalogQueries.CONSUL);
     }
 
-    /** One entry that Consul refuses keeps no other back. */
+    /** Sends a write to Consul. A rejection is recorded and not thrown, so that it does not block the other entries. */
     private void put(String path, Object what, JsonNode body) throws IOException {
         requireLead();
         try {

@@ -15,10 +15,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A request of a Consul client.
+ * A request to the Consul API.
  *
- * @param node whose agent the caller believes he talks to
- * @param name what the path names after its route, decoded; may be empty
+ * @param node the Consul node whose agent the client assumes it is calling
+ * @param name the decoded rest of the path after the route; may be empty
  */
 record Call(
         ServiceRequestContext context,
@@ -28,11 +28,14 @@ record Call(
         Document.Node node,
         String route,
         String name) {
-    /** As much as the origin of an instance can hold. A registration may wait for a leader with it. */
+    /**
+     * Maximum request body size, equal to the limit of an instance's origin document. A registration keeps its body in memory while it
+     * waits for a leader.
+     */
     private static final int MAX_BODY_BYTES = 64 << 10;
 
     Call {
-        // The limit of a value in KV is Consul's to enforce.
+        // The bridged Consul enforces its own size limit on KV values.
         boolean storesValues = request.method() == HttpMethod.PUT && (route.equals("kv/") || route.equals("txn"));
         if (!storesValues && request.content().length() > MAX_BODY_BYTES) {
             throw new Refusal(413, "Request body too large, max size: " + MAX_BODY_BYTES + " bytes");
@@ -43,7 +46,7 @@ record Call(
         return query.contains(parameter);
     }
 
-    /** Empty when it is absent. */
+    /** Returns the value of a query parameter, or an empty string if it is absent. */
     String parameter(String parameter) {
         return query.get(parameter, "");
     }
@@ -55,7 +58,7 @@ record Call(
                 .toList();
     }
 
-    /** True also without a value. */
+    /** Returns the value of a boolean query parameter. A parameter that is present without a value is true. */
     boolean flag(String parameter) {
         return switch (parameter(parameter).toLowerCase(Locale.ROOT)) {
             case "" -> has(parameter);
@@ -65,23 +68,26 @@ record Call(
         };
     }
 
-    /** Whatever its content type says. */
+    /** Parses the request body as a JSON object, regardless of its content type. */
     Fields body() {
         return new Fields("body", RequestJson.read(request));
     }
 
-    /** Completes a wait after some time, or fails it as soon as the caller goes. */
+    /** Returns a future that completes when {@code wait} does or the timeout elapses, and fails as soon as the client disconnects. */
     CompletableFuture<Void> endAfter(long millis, CompletableFuture<Void> wait) {
         var unused = context.log().whenComplete().thenRun(() -> wait.complete(null));
         return timed(millis, wait);
     }
 
-    /** A short one, which leaves nothing behind; fails when the caller has gone. */
+    /**
+     * Returns a future that completes after a short delay, or then fails if the client has disconnected. Registers no callback on the
+     * request, so it can be called repeatedly.
+     */
     CompletableFuture<Void> pause(long millis) {
         return timed(millis, new CompletableFuture<>());
     }
 
-    /** Gives the request time to wait for something outside this node. */
+    /** Extends the request timeout so that the request can wait this much longer for an external event. */
     void extendTimeout(long millis) {
         ObservedRequests.openEnded(context);
         context.setRequestTimeout(

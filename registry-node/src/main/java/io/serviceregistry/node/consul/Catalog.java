@@ -15,20 +15,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** One view of the door's namespace, with its lookups. Immutable; each is made of the one before and the changes since. */
+/**
+ * An immutable view of the namespace that the Consul API serves, indexed by Consul's names. Each version is derived incrementally from the
+ * previous one.
+ */
 record Catalog(String namespace, CatalogView view, Lookups lookups, Marks marks) {
     /**
-     * Revisions after which something has not changed. The state does not keep them, so they are this node's own: never too early, and
-     * too late where it has not seen the changes. They decide whether a query waits, and are never told.
+     * Upper bounds for the revisions at which parts of the catalog last changed. The replicated state does not store them, so each node
+     * tracks its own, and overestimates them if it has not seen the changes. They decide whether a blocking query waits, and are never sent
+     * to clients.
      *
-     * @param anything any instance
-     * @param names the names and tags of services
-     * @param vanished a service or a node lost its last instance
-     * @param nodes any instance of a node
+     * @param anything the last change of any instance
+     * @param names the last change of the service names and tags
+     * @param vanished the last time that a service or a Consul node lost its last instance
+     * @param nodes the last change of any instance, per Consul node
      */
     record Marks(long anything, long names, long vanished, TreePMap<String, Long> nodes) {}
 
-    /** Reads the whole namespace. */
+    /** Builds a catalog by indexing all instances of the namespace. */
     static Catalog of(String namespace, CatalogView view) {
         long now = StatePoint.of(view).revision();
         Catalog catalog = new Catalog(namespace, view, Lookups.EMPTY, new Marks(now, now, now, TreePMap.empty()));
@@ -38,12 +42,15 @@ record Catalog(String namespace, CatalogView view, Lookups lookups, Marks marks)
         return catalog;
     }
 
-    /** Step by step, since another node may have shown a caller any state in between. */
+    /**
+     * Returns the catalog after the given changes. Applies them one by one, because another node may have served any intermediate state to
+     * a client.
+     */
     Catalog after(List<ChangeSet> sets, CatalogView later) {
         Catalog catalog = new Catalog(namespace, later, lookups, marks);
         for (ChangeSet set : sets) {
             for (Change change : set.changes()) {
-                // In before out: what both have is never missing.
+                // Add the new version before removing the old one, so that names which both have never seem to change.
                 catalog = catalog.add(change.after(), 1, set.revision()).add(change.before(), -1, set.revision());
             }
         }
@@ -58,12 +65,15 @@ record Catalog(String namespace, CatalogView view, Lookups lookups, Marks marks)
         return new ServiceKey(namespace, ServiceNames.toRegistry(service));
     }
 
-    /** 0 when there is no service of just this name. */
+    /** Returns the revision of the service's last change, or 0 if no service has exactly this name. */
     long modifiedRevision(String service) {
         return CatalogReads.modifiedRevision(view, key(service));
     }
 
-    /** Consul finds a service in any letter case. Here case matters, so a service of the very name goes first. */
+    /**
+     * Returns the service names that a requested name matches. Consul ignores case but the registry does not, so an exact match takes
+     * precedence over case-insensitive ones.
+     */
     Set<String> meantBy(String service) {
         return modifiedRevision(service) != 0
                 ? Set.of(ServiceNames.toConsul(ServiceNames.toRegistry(service)))

@@ -29,15 +29,18 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The reads of {@code /v1/catalog} and {@code /v1/health}. */
+/** Serves the reads of Consul's {@code /v1/catalog} and {@code /v1/health} endpoints. */
 record CatalogQueries(Queries queries, Shapes shapes, EncodedRows encoded, String namespace) {
-    /** The service of Consul's own servers, which every list has. */
+    /** The name of the service that represents Consul's own servers. Every unfiltered list of services includes it. */
     static final String CONSUL = "consul";
 
-    /** Needs no right, and lists what the caller may see: an error here would make Spring's health page report its service sick. */
+    /**
+     * Lists the services that the caller may discover. The unfiltered, non-blocking form requires no permission, because Spring's health
+     * indicator calls it and would report the application as unhealthy on an error.
+     */
     CompletableFuture<HttpResponse> services(Call call) {
         if (call.parameters("filter").isEmpty() && call.parameters("node-meta").isEmpty()) {
-            // Strangers get no place to wait.
+            // Callers without any grant must not occupy blocking query slots.
             Need[] needs = call.has("index") ? new Need[] {Need.ANY_GRANT} : new Need[0];
             return queries.answer(call, Topic.NAMES, CatalogQueries::names, needs);
         }
@@ -62,7 +65,10 @@ record CatalogQueries(Queries queries, Shapes shapes, EncodedRows encoded, Strin
                 call, FilterText.OF_HEALTH, Shape.HEALTH, row -> !passing || row.status() == CheckStatus.PASSING);
     }
 
-    /** Spring asks here whether it is in maintenance, so who may only register the service is shown the checks of his node. */
+    /**
+     * Lists the checks of a service. A caller that may register but not discover the service gets the checks on its own Consul node,
+     * because Spring reads its maintenance status from this endpoint.
+     */
     CompletableFuture<HttpResponse> checks(Call call) {
         Function<Seen, Object> own = seen -> serviceChecks(seen.catalog()
                         .ofNode(call.node().name())
@@ -144,7 +150,10 @@ record CatalogQueries(Queries queries, Shapes shapes, EncodedRows encoded, Strin
                 need(Verb.DISCOVER, call));
     }
 
-    /** Returns the rows of the instances that the call selects and may discover. The maintenance check of a node appears once. */
+    /**
+     * Returns the JSON rows of the instances that match the request and that the caller may discover. The maintenance check of a Consul
+     * node appears only once.
+     */
     private Stream<Row> rows(Call call, Seen seen, Stream<InstanceView> instances, Shape shape) {
         BiPredicate<List<String>, Document.Node> selection = selection(call);
         Set<String> inMaintenance = new HashSet<>();
@@ -171,7 +180,10 @@ record CatalogQueries(Queries queries, Shapes shapes, EncodedRows encoded, Strin
         return queries.answer(call, topic, answer, Need.of(Verb.DISCOVER, Scope.somethingIn(namespace)));
     }
 
-    /** A name that no service can have finds nothing, and must not come into the notes on missing rights. */
+    /**
+     * Returns the permission required for the requested service. An invalid service name matches nothing and must not appear in the report
+     * of missing permissions, so it requires the verb on any service of the namespace instead.
+     */
     private Need need(Verb verb, Call call) {
         String service = ServiceNames.toRegistry(call.name());
         return Need.of(
@@ -199,7 +211,9 @@ record CatalogQueries(Queries queries, Shapes shapes, EncodedRows encoded, Strin
                         listing.document().service().tags(), listing.document().node()));
     }
 
-    /** Tests the tags and the node of an instance against the parameters {@code tag} and {@code node-meta}. */
+    /**
+     * Returns a predicate that matches the tags and Consul node of an instance against the {@code tag} and {@code node-meta} parameters.
+     */
     private static BiPredicate<List<String>, Document.Node> selection(Call call) {
         List<String> wanted = call.parameters("tag");
         List<String[]> pairs = call.parameters("node-meta").stream()

@@ -24,13 +24,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps this node's {@link Catalog} current on one thread, and gives it to callers who pass the gate. Thread-safe, never blocks. */
+/**
+ * Keeps this node's {@link Catalog} up to date on one thread, and returns it to requests that pass admission control. Thread-safe and
+ * non-blocking.
+ */
 final class Catalogs {
     static final ReadOptions LOCAL = new ReadOptions(ReadOptions.Level.LOCAL, 0, 0);
 
     private static final Logger LOG = LoggerFactory.getLogger(Catalogs.class);
 
-    /** Changes are kept a moment after their view is published. After so many looks, a millisecond apart, the view is read whole. */
+    /**
+     * Maximum number of polls of the change history, 1 ms apart, before the catalog is rebuilt from scratch. Changes reach the history
+     * shortly after their view is published.
+     */
     private static final int MAX_LOOKS = 5_000;
 
     private final CatalogReads reads;
@@ -49,22 +55,22 @@ final class Catalogs {
         return namespace;
     }
 
-    /** What the gate throws comes in the future too. */
+    /** Authorizes the caller and returns the catalog at the requested consistency. Admission errors fail the future and are not thrown. */
     CompletableFuture<Seen> read(Caller caller, ReadOptions options, Need... needs) {
         return see(() -> reads.view(caller, options, needs));
     }
 
-    /** Returns this node's catalog, unless its state is unusable. */
+    /** Returns this node's catalog, or empty if the node's state is unusable. */
     Optional<Catalog> findCurrent() {
         return Optional.ofNullable(current);
     }
 
-    /** The same caller before the newest catalog. */
+    /** Returns the newest catalog with the same caller's permissions. */
     Seen newest(Seen seen) {
         return new Seen(Objects.requireNonNullElse(current, seen.catalog()), seen.from());
     }
 
-    /** Grows when the state may have been replaced: what was kept of the former one is void. */
+    /** Returns a counter that increases whenever the state may have been replaced, which invalidates cached responses. */
     int generation() {
         return generation.get();
     }
@@ -75,15 +81,21 @@ final class Catalogs {
                 .thenCompose(from -> reach(from.view(), MAX_LOOKS).thenApply(catalog -> new Seen(catalog, from)));
     }
 
-    /** Linearizable: a node that is merely behind must not call a service unknown, nor take a new status for the old one. */
+    /**
+     * Returns the catalog on which a write is based. The read is linearizable, so that a lagging node neither reports a service as unknown
+     * nor skips a status change as redundant.
+     */
     CompletableFuture<Seen> readToWrite(Caller caller) {
         return see(() -> reads.viewToWrite(caller, namespace));
     }
 
-    /** Catches up with this node's state, and wakes the queries that it affects. Called on the thread after each change. */
+    /**
+     * Updates the catalog to this node's current state and wakes the affected blocking queries. Called on the catalog's thread after each
+     * change.
+     */
     void update(Waits waits) {
         try {
-            // If the history lags behind the view, another update follows when it has caught up.
+            // If the change history lags behind the view, another update follows when it has caught up.
             advance(reads.current(), true).or(this::findCurrent).ifPresent(waits::wake);
         } catch (RuntimeException e) {
             if (current != null && !(e instanceof NotServingException)) {
@@ -106,7 +118,10 @@ final class Catalogs {
                 .thenCompose(reached -> reached.isPresent() ? completedFuture(reached.get()) : reach(view, looks - 1));
     }
 
-    /** Empty while the changes are still to come, if the caller is {@code patient}. */
+    /**
+     * Advances the catalog to the view's revision. If the change history has not caught up yet, returns empty if {@code patient} is true,
+     * and otherwise rebuilds the catalog.
+     */
     private Optional<Catalog> advance(CatalogView view, boolean patient) {
         Catalog known = current;
         long revision = StatePoint.of(view).revision();

@@ -18,15 +18,18 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The cluster as Consul's servers. Answered from what this node knows, also without a majority. */
+/** Serves Consul's status and membership endpoints, presenting the registry's nodes as Consul servers. Needs no quorum. */
 record ClusterQueries(Administration administration, Cluster cluster, String datacenter) {
-    /** The release with whose answers this door's were compared. Clients choose features by it. */
+    /** The Consul version that this API reports and was verified against. Clients enable features based on it. */
     private static final String VERSION = "1.7.3";
 
     private static final int ALIVE = 1;
     private static final int FAILED = 4;
 
-    /** Spring's health page asks without a token. A stranger hears whether somebody leads, and no address but the one he has called. */
+    /**
+     * Returns the leader's address, or an empty string if there is no leader. Spring's health indicator calls this without a token, so an
+     * unauthorized caller gets the address that it connected to in place of the leader's.
+     */
     CompletableFuture<HttpResponse> leader(Call call) {
         InetSocketAddress called = call.context().localAddress();
         return look(
@@ -55,7 +58,10 @@ record ClusterQueries(Administration administration, Cluster cluster, String dat
         return look(call, status -> List.of(datacenter));
     }
 
-    /** Every value is an object, or Go's client reads none. {@code consul info} fails without {@code Stats}. */
+    /**
+     * Serves {@code /v1/agent/self}. Consul's Go client fails unless every top-level value is an object, and {@code consul info} fails
+     * without {@code Stats}.
+     */
     CompletableFuture<HttpResponse> self(Call call) {
         Document.Node node = call.node();
         return look(

@@ -27,20 +27,20 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts the parts of this door together, and owns their threads. An HTTP server takes its {@link #routes}. */
+/** Assembles the components of the Consul-compatible API and owns their threads. An HTTP server serves its {@link #routes}. */
 public final class ConsulDoor implements Door {
     private static final Logger LOG = LoggerFactory.getLogger(ConsulDoor.class);
 
     private static final long BRIDGE_EVERY_MILLIS = 1_000;
 
-    /** Beside those of blocking queries, which may all be woken at once. */
+    /** Queue capacity of each response thread, in addition to one slot per blocking query, since these may all be woken at once. */
     private static final int MAX_WAITING_ANSWERS = 10_000;
 
     /**
-     * What the door has of its node.
+     * The node components that the Consul API depends on.
      *
-     * @param threads makes those of a name
-     * @param random used by many threads at once
+     * @param threads returns a thread factory for a given thread name
+     * @param random must be thread-safe
      */
     public record Surroundings(
             UseCases useCases,
@@ -59,7 +59,7 @@ public final class ConsulDoor implements Door {
     private final Waits waits;
     private final ConsulRoutes routes;
 
-    /** Starts nothing yet. */
+    /** Creates the server without starting it. */
     public ConsulDoor(ConsulConfig config, int maxWaiting, Surroundings node) {
         this.config = config;
         this.node = node;
@@ -67,7 +67,8 @@ public final class ConsulDoor implements Door {
         this.catalogs = new Catalogs(
                 node.useCases().watches().catalogReads(), config.door().namespace(), index);
         this.waits = new Waits(maxWaiting);
-        // The first that fits is taken, and agent/service/{id} fits the paths of some writes.
+        // The first matching operation wins. Writes come first, because the read agent/service/{id} also matches some
+        // of their paths.
         this.routes =
                 new ConsulRoutes(Stream.concat(writes(), reads(maxWaiting)).toList(), config.datacenter());
         node.gate().whenStopping(waits::stop);
@@ -137,7 +138,7 @@ public final class ConsulDoor implements Door {
     private Stream<Operation> reads(int maxWaiting) {
         Shapes shapes = new Shapes(config.datacenter());
         Answers narrow = answers("consul-answers", maxWaiting);
-        // No lookup waits behind a list of everything, and Spring's health page behind neither.
+        // Separate threads, so that lookups never wait behind full lists, and Spring's health indicator behind neither.
         Map<Topic, Answers> apart = Map.of(
                 Topic.EVERYTHING,
                 answers("consul-lists", maxWaiting),
@@ -197,7 +198,7 @@ public final class ConsulDoor implements Door {
         return new Answers(thread);
     }
 
-    /** Its queue is bounded by the calls under way. */
+    /** Creates a single-threaded scheduler. Its queue is bounded only by the number of requests in progress. */
     private ScheduledExecutorService scheduler(String name) {
         ScheduledExecutorService thread =
                 new ScheduledThreadPoolExecutor(1, node.threads().apply(name));

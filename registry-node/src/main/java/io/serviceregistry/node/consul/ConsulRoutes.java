@@ -24,11 +24,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the {@link Operation} of a request, its caller and his node. The node is the caller's address, unless he names one by the header
- * {@code X-Registry-Node} or the prefix {@code /_node/NAME}, which is necessary behind NAT or an untrusted proxy.
+ * Routes a Consul API request to its {@link Operation}, and identifies the caller and its Consul node. The node name is the caller's
+ * address, unless the header {@code X-Registry-Node} or the path prefix {@code /_node/NAME} sets one, which is necessary behind NAT or an
+ * untrusted proxy.
  */
 record ConsulRoutes(List<Operation> operations, String datacenter) implements HttpRoutes {
-    /** Everything at and below these is Consul's, served or not. {@code /v1/status} itself is the REST API's. */
+    /**
+     * The path prefixes below {@code /v1/} that are reserved for the Consul API, whether supported or not. {@code /v1/status} itself
+     * belongs to the REST API.
+     */
     static final List<String> ROOTS = List.of(
             "agent",
             "catalog",
@@ -61,7 +65,7 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
         ROOTS.forEach(root -> server.service("/v1/" + root, service).serviceUnder("/v1/" + root + '/', service));
     }
 
-    /** Returns what follows {@code /v1/} in a path that was routed here. */
+    /** Returns the part after {@code /v1/} of a Consul API path. */
     static String belowV1(String path) {
         return PATH.matcher(path).replaceFirst("$2");
     }
@@ -107,13 +111,13 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
         return operation.answer().apply(call);
     }
 
-    /** Not 405, whose text python-consul reads as JSON. */
+    /** Returns the error for an unsupported path. Avoids status 405, whose body python-consul tries to parse as JSON. */
     private static Refusal unserved(HttpMethod method, String path) {
         return new Refusal(
                 method == HttpMethod.GET ? 404 : 400, Quoted.of("/v1/" + path) + " is not served by this registry");
     }
 
-    /** Clients without a token send an empty one. */
+    /** Identifies the caller by its token. A blank {@code token} parameter counts as absent, because clients without a token send one. */
     private static Caller caller(ServiceRequestContext context, QueryParams query, RequestHeaders headers) {
         String token = query.get("token", "");
         return HttpCallers.ofGuest(
@@ -125,7 +129,7 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
             throw Refusal.invalid(
                     "Invalid node name: " + Quoted.of(name) + " (expected: 1 to 128 of A-Z a-z 0-9 . _ : -)");
         }
-        // The zone of an IPv6 address is this machine's own.
+        // Strip the IPv6 zone id, which is meaningful only on this machine.
         String address = caller.address().replaceFirst("%.*", "");
         return new Document.Node(name.isEmpty() ? address : name, address, Map.of());
     }

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A check as its owner defines it.
+ * The definition and current result of a Consul health check.
  *
- * @param target {@code scheme://host:port} of the probe; empty without one
- * @param ttlMillis 0 unless it is a TTL check
+ * @param target {@code scheme://host:port} of the probe; empty if the check has no probe
+ * @param ttlMillis the TTL of a TTL check; otherwise 0
  */
 record Definition(
         Document.Label label,
@@ -27,15 +27,18 @@ record Definition(
         String target,
         long ttlMillis,
         long removeAfterMillis) {
-    /** Consul's documented minimum. A check begins critical, and its service needs time to start. */
+    /**
+     * Consul's documented minimum of {@code DeregisterCriticalServiceAfter}. A check starts as critical, and its service needs time to
+     * start.
+     */
     private static final long MIN_REMOVE_AFTER_MILLIS = 60_000;
 
-    /** The registry's longest, a week. */
+    /** The registry's maximum removal delay, one week. */
     private static final long MAX_REMOVE_AFTER_MILLIS = 604_800_000;
 
     private static final int MAX_OUTPUT_BYTES = 1_024;
 
-    /** One that an agent would run on the host {@code agent}; {@code id} and {@code name} hold unless it has its own. */
+    /** Parses a check that a Consul agent on the host {@code agent} would run. {@code id} and {@code name} are defaults. */
     static Definition read(Fields check, String id, String name, String agent, boolean added) {
         if (Stream.of("Script", "Args", "ScriptArgs", "DockerContainerID").anyMatch(check::has)) {
             throw Refusal.invalid("Scripts are disabled on this agent: the registry runs no commands");
@@ -79,7 +82,7 @@ record Definition(
         return definition;
     }
 
-    /** One of the catalog, which nobody runs. */
+    /** Parses a check of {@code catalog/register}, which only records a status and is never run. */
     static Definition stated(Fields check) {
         String id = check.text("CheckID", check.text("Name"));
         if (id.isEmpty() || check.text("ServiceID").isEmpty()) {
@@ -95,7 +98,7 @@ record Definition(
         return new Definition(label, status, shortened(output), null, "", 0, 0);
     }
 
-    /** Those that an instance has, as they stand. */
+    /** Returns the checks of a registered instance with their current results. */
     static List<Definition> of(Listing listing) {
         return listing.document().checks().stream()
                 .flatMap(label -> listing.findCheck(label).map(check -> of(listing, label, check)).stream())
@@ -122,7 +125,10 @@ record Definition(
                 check.removeAfterMillis());
     }
 
-    /** As in Consul, a check that is defined again stands as it stood. */
+    /**
+     * Returns this check with the status and output of the previous check of the same id and target, if any. As in Consul, redefining a
+     * check keeps its result.
+     */
     Definition after(List<Definition> former) {
         return former.stream()
                 .filter(old ->
@@ -159,7 +165,7 @@ record Definition(
                         "Invalid check status: " + Quoted.of(word) + " (expected: passing, warning or critical)"));
     }
 
-    /** Consul cuts a long output too: a heartbeat must not fail for its note. */
+    /** Truncates a check's output to the size limit, as Consul does, so that a long note does not fail a heartbeat. */
     static String shortened(String output) {
         ByteBuffer bytes = ByteBuffer.allocate(MAX_OUTPUT_BYTES);
         UTF_8.newEncoder().encode(CharBuffer.wrap(output), bytes, true);

@@ -15,11 +15,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What only Consul's protocol knows of an instance. It is kept as JSON in the instance's {@link Origin}, so the names here are a stored
- * format: add, never rename.
+ * The Consul-specific fields of an instance. They are stored as JSON in the instance's {@link Origin}, so the component names are a storage
+ * format: components may be added, but never renamed.
  *
- * @param copied true when the bridge has brought the instance
- * @param extraMeta the entries of {@code Meta} that exceed the metadata of an instance
+ * @param copied true if the bridge copied the instance from a real Consul
+ * @param extraMeta the entries of {@code Meta} that do not fit into the instance's metadata
  */
 record Document(
         Node node,
@@ -35,11 +35,11 @@ record Document(
             .build();
 
     Document {
-        extraMeta = Objects.requireNonNullElse(extraMeta, Map.of()); // absent in the JSON
+        extraMeta = Objects.requireNonNullElse(extraMeta, Map.of()); // null if absent in the stored JSON
     }
 
     /**
-     * A node in Consul's sense: a host of services, within which their ids are unique.
+     * A Consul node: a host of services, within which service ids are unique.
      *
      * @param guest true if the registrant lacked the permission for the node's name; see {@link NodeClaims}
      */
@@ -57,7 +57,7 @@ record Document(
         }
     }
 
-    /** As it was registered: {@code address} may be empty, and {@code tags} have their order and their spaces. */
+    /** A Consul service exactly as it was registered: {@code address} may be empty, and {@code tags} keep their order and spaces. */
     record Service(
             String id,
             String address,
@@ -75,12 +75,12 @@ record Document(
     }
 
     /**
-     * What a check is called.
+     * The Consul-specific attributes of a health check.
      *
-     * @param type {@code ttl}, {@code http}, {@code tcp} or {@code grpc}; empty for a status that is merely stated
-     * @param added true when it came by a call of its own, and outlasts a new registration
-     * @param ttlMillis of a TTL check that is not the lease, and that {@link TtlTimers} expire; otherwise 0
-     * @param beats changes with each heartbeat of such a check
+     * @param type {@code ttl}, {@code http}, {@code tcp} or {@code grpc}; empty for a check that only records a status
+     * @param added true if the check was registered separately from its service, and so survives re-registration
+     * @param ttlMillis the TTL if the check is expired by {@link TtlTimers} and not by the instance's lease; otherwise 0
+     * @param beats the number of heartbeats of a check that has such a timer
      */
     record Label(
             String id,
@@ -104,13 +104,13 @@ record Document(
             return new Label(id, name, notes, type, added, otherTtlMillis, otherBeats);
         }
 
-        /** The name of its check in the registry, whose names are narrower than Consul's ids. */
+        /** Returns the name of this check in the registry, whose check names allow fewer characters than Consul's check ids. */
         String key(int position) {
             return (type.isEmpty() ? "check" : type) + (position == 0 ? "" : "-" + (position + 1));
         }
     }
 
-    /** The reasons; empty for none. */
+    /** The reasons for the maintenance mode of a service and of its Consul node. An empty reason means not in maintenance. */
     record Maintenance(String ofService, String ofNode) {
         static final Maintenance NONE = new Maintenance("", "");
 
@@ -119,7 +119,10 @@ record Document(
         }
     }
 
-    /** An instance of another door is given one: its node is its host. */
+    /**
+     * Returns the Consul fields of an instance. For an instance registered through another protocol, derives them from its first endpoint,
+     * whose host becomes the Consul node.
+     */
     static Document of(InstanceSpec spec) {
         if (spec.origin().door().equals(DOOR)) {
             try {
@@ -151,7 +154,7 @@ record Document(
         return new Origin(DOOR, JSON.valueToTree(this).toString());
     }
 
-    /** Counts a heartbeat of a check that has a timer. */
+    /** Returns a copy with the heartbeat count of the given TTL check incremented. */
     Document afterBeat(Label label) {
         List<Label> counted = checks.stream()
                 .map(each -> each.equals(label) ? label.withTimer(label.ttlMillis(), label.beats() + 1) : each)
@@ -163,7 +166,7 @@ record Document(
         return new Document(node, service, checks, other, copied, extraMeta);
     }
 
-    /** Where the service is called. */
+    /** Returns the host at which clients reach the service. */
     String host() {
         return service.host(node);
     }

@@ -10,11 +10,11 @@ import io.serviceregistry.node.core.access.Need;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Without a bridge, reads are answered as by a Consul that has no keys, sessions or events, and writes are rejected. An application
- * that kept its configuration in Consul then starts with its defaults and reports nothing, so the node logs a warning.
+ * Serves Consul's KV, session and event endpoints if no bridge is configured: reads find nothing, and writes are rejected. Logs a warning,
+ * because an application that kept its configuration in Consul would otherwise start with its defaults unnoticed.
  */
 record EmptyKv(Catalogs catalogs, Queries queries, RateLimitedLog log) implements KvApi {
-    /** A blocking query waits its full time; otherwise its client would repeat it without a pause. */
+    /** Returns an empty result. A blocking query waits for its full timeout; otherwise the client would poll in a tight loop. */
     @Override
     public CompletableFuture<HttpResponse> read(Call call) {
         boolean ofKeys = call.route().equals("kv/");

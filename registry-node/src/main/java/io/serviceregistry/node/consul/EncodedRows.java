@@ -7,17 +7,20 @@ import io.serviceregistry.node.door.InstanceCache;
 import java.util.List;
 import java.util.Map;
 
-/** The JSON of each instance in the lists of services and checks. A change to one instance encodes only that instance again. Thread-safe. */
+/**
+ * Caches the encoded JSON of each instance for Consul's lists of services and checks, so that a change re-encodes only the affected
+ * instance. Thread-safe.
+ */
 final class EncodedRows {
-    /** Of the heap, for each of the cache's two generations: about 12,000 instances in 512 MiB. */
+    /** Each of the cache's two generations may use the heap size divided by this: about 12,000 instances with a 512 MiB heap. */
     private static final int SHARE_OF_HEAP = 32;
 
     private static final long MAX_GENERATION_BYTES = 128 << 20;
 
-    /** The approximate size of the objects of a row, a tag or a pair of metadata, without their text. */
+    /** Approximate object overhead in bytes of a row, tag or metadata entry, excluding its text. */
     private static final int OBJECT_BYTES = 64;
 
-    /** Which list a row is for. */
+    /** The Consul endpoint for which a JSON row is encoded. */
     enum Shape {
         /** {@code catalog/service}: one row for each instance. */
         CATALOG,
@@ -28,15 +31,15 @@ final class EncodedRows {
     }
 
     /**
-     * One element of a JSON array.
+     * One encoded element of a JSON array.
      *
-     * @param status of the check, or the worst one of the instance
-     * @param ofNode true for the maintenance check of a node, which each of its instances has
+     * @param status the status of the check, or the worst status of the instance's checks
+     * @param ofNode true for the maintenance check of a Consul node, which each of its instances repeats
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // rows are never compared
     record Row(byte[] json, CheckStatus status, boolean ofNode) {}
 
-    /** The rows of an instance, with the fields by which queries select instances. */
+    /** The encoded JSON rows of an instance, with the Consul node and tags by which queries filter instances. */
     record Encoded(Document.Node node, List<String> tags, List<Row> rows) {
         private int bytes() {
             int bytes = 3 * OBJECT_BYTES + node.name().length() + node.address().length();
@@ -55,7 +58,7 @@ final class EncodedRows {
         }
     }
 
-    /** The {@link Weights} of an instance depend on whether any instance of its service has a fine one. */
+    /** The cache key. The {@link Weights} of an instance depend on whether any weight in its service is not a multiple of 100. */
     private record Key(InstanceKey instance, Shape shape, boolean fineWeights) {}
 
     private final Shapes shapes;
@@ -66,7 +69,7 @@ final class EncodedRows {
         this.shapes = shapes;
     }
 
-    /** {@code instance} must be from the catalog's view. */
+    /** Returns the encoded rows of an instance, which must come from the catalog's view. */
     Encoded of(Catalog catalog, InstanceView instance, Shape shape) {
         InstanceKey key = instance.instance().key();
         return cache.get(

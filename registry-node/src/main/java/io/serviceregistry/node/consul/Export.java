@@ -9,21 +9,22 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * An instance as the bridge registers it in Consul. It stands on an external node that bears the cluster's mark: an agent would remove
- * from its own node what it does not know.
+ * A registry instance as the bridge registers it in a real Consul. It is placed on an external node that is marked with the cluster id,
+ * because a Consul agent removes unknown services from its own node.
  *
- * @param body of {@code catalog/register}
+ * @param body the request body for {@code catalog/register}
  */
 record Export(Place place, ObjectNode body) {
-    /** The key of the node's metadata; its value is the id of the cluster. */
+    /** The node metadata key that marks the Consul nodes created by the bridge. Its value is the registry's cluster id. */
     static final String MARK = "registry-bridge";
 
-    // Consul refuses a service for metadata beyond these.
+    // The metadata keys that Consul accepts. It rejects a service whose metadata violates this pattern or the two
+    // limits below.
     static final Pattern META_KEY = Pattern.compile("(?!consul-)[\\w-]{1,128}");
     private static final int MAX_META_VALUE_BYTES = 512;
     static final int MAX_META = 64;
 
-    /** Where a copy is. */
+    /** The node name and service id of an exported instance in Consul. */
     record Place(String node, String id) {}
 
     static Export of(Catalog catalog, Listing listing, String clusterId) {
@@ -53,7 +54,7 @@ record Export(Place place, ObjectNode body) {
         return new Export(place, body);
     }
 
-    /** The node by which the bridge knows a catalog again. */
+    /** Returns the name of the marker node that the bridge registers in Consul to detect that the catalog was lost. */
     static String ownNode(String clusterId) {
         return "registry-" + clusterId;
     }
@@ -64,7 +65,10 @@ record Export(Place place, ObjectNode body) {
         return json;
     }
 
-    /** Equal for a body and the entry that Consul makes of it, whatever Consul adds. */
+    /**
+     * Returns a fingerprint that is equal for a registration body and the resulting Consul entry, regardless of the fields that Consul
+     * adds.
+     */
     static String stamp(JsonNode json) {
         for (JsonNode check : json.path("Checks")) {
             if (check.path("CheckID")

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A JSON object as Consul's clients write it: names in any letter case, with or without underscores, and {@code null} for absent. A value
- * of a wrong type is a {@link Refusal}. Used by one thread at a time.
+ * Reads a JSON object as Consul clients write it: field names ignore case and underscores, and {@code null} means absent. A value of the
+ * wrong type causes a {@link Refusal}. Not thread-safe.
  */
 final class Fields {
     private final Map<String, Map.Entry<String, JsonNode>> fields = new LinkedHashMap<>();
@@ -31,7 +31,7 @@ final class Fields {
                 .forEach(field -> fields.put(plain(field.getKey()), field));
     }
 
-    /** Empty when it is absent. */
+    /** Returns the value of a string field, or an empty string if it is absent. */
     String text(String name) {
         return text(name, value(name));
     }
@@ -45,7 +45,7 @@ final class Fields {
         return expect(name, value(name), JsonNode::isBoolean, "true or false").asBoolean();
     }
 
-    /** Ports, weights and counts all fit into 16 bits. */
+    /** Returns the value of an integer field, which must be in 0..65535. That range covers all ports, weights and counts. */
     int number(String name, int absent) {
         JsonNode value = value(name);
         return value.isMissingNode()
@@ -56,7 +56,7 @@ final class Fields {
                         .intValue();
     }
 
-    /** 0 when it is absent. A bare number counts nanoseconds, as in Go. */
+    /** Returns a duration field in milliseconds, or 0 if it is absent. As in Go, a bare number means nanoseconds. */
     long millis(String name) {
         JsonNode value = value(name);
         return GoDuration.millis(name, value.isIntegralNumber() ? value.asText() + "ns" : text(name, "0"));
@@ -70,14 +70,14 @@ final class Fields {
         return list(name, value(name), Fields::text);
     }
 
-    /** Without those that say nothing. */
+    /** Returns the objects of an array field, omitting those that have only empty values. */
     List<Fields> objects(String name) {
         return list(name, value(name), Fields::new).stream()
                 .filter(each -> !each.isEmpty())
                 .toList();
     }
 
-    /** An object whose names are the caller's own. */
+    /** Returns an object field as a map whose keys are kept exactly as the client wrote them. */
     <T> SortedMap<String, T> map(String name, BiFunction<String, JsonNode, T> reader) {
         SortedMap<String, T> map = new TreeMap<>();
         expect(name, value(name), JsonNode::isObject, "an object")
@@ -86,12 +86,12 @@ final class Fields {
         return map;
     }
 
-    /** Clients send every field that they know, most of them empty. */
+    /** Returns true if the field has a value other than empty, zero or false. Clients send all fields that they support, mostly empty. */
     boolean has(String name) {
         return says(value(name));
     }
 
-    /** True also when the field is empty. */
+    /** Returns true if the field is present and not null, even if it is empty. */
     boolean names(String name) {
         return !value(name).isMissingNode();
     }
@@ -100,10 +100,10 @@ final class Fields {
         return fields.values().stream().noneMatch(field -> says(field.getValue()));
     }
 
-    /** Refuses a field that says something and was not read: its sender would rely on it. */
+    /** Throws if a non-empty field was neither read nor listed as an argument, because the client would assume that it takes effect. */
     void requireAllRead(String... harmless) {
         Stream.of(harmless).map(Fields::plain).forEach(read::add);
-        // Clients that were written for Consul Enterprise name the default of each.
+        // Clients written for Consul Enterprise send "default" as the namespace and the partition.
         Stream.of("namespace", "partition")
                 .filter(name -> fields.containsKey(name)
                         && fields.get(name).getValue().asText().equals("default"))

@@ -12,14 +12,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Reads {@code ?filter=}: {@code ==}, {@code !=}, {@code [not] in}, {@code [not] contains}, {@code is [not] empty}, with {@code and},
- * {@code or}, {@code not} and brackets. All else is a {@link Refusal}. A selector that passes through a list holds when it holds for one
- * element.
+ * Parses Consul's {@code ?filter=} expressions. Supports {@code ==}, {@code !=}, {@code [not] in}, {@code [not] contains} and
+ * {@code is [not] empty}, combined with {@code and}, {@code or}, {@code not} and parentheses. Anything else causes a {@link Refusal}. A
+ * selector that traverses a list matches if any element matches.
  */
 final class FilterText {
     private static final String KEY = "(\\..+)?";
 
-    // The selectors of each kind of row.
+    // Regular expressions for the filter selectors that each response type supports.
     static final String OF_NODE = "ID|Node|Address|Datacenter|(Meta|TaggedAddresses)" + KEY;
     static final String OF_SERVICE =
             "ID|Service|Kind|Address|Port|Tags|EnableTagOverride|Weights\\.(Passing|Warning)|Meta" + KEY;
@@ -29,7 +29,7 @@ final class FilterText {
     static final String OF_HEALTH =
             "Node\\.(" + OF_NODE + ")|Service\\.(" + OF_SERVICE + ")|Checks\\.(" + OF_CHECK + ')';
 
-    /** Bounds the stack, and the work for each instance. */
+    /** Maximum number of tokens in a filter. Bounds the recursion depth and the evaluation cost per instance. */
     private static final int MAX_TOKENS = 256;
 
     private static final Pattern TOKEN = Pattern.compile("\"[^\"\\\\]*+\"|`[^`]*+`|[=!]=|[\\w.-]++|\\S");

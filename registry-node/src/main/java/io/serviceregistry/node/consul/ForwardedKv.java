@@ -26,16 +26,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Forwards KV, session and event requests to the bridged Consul, so that an application that moves here keeps its configuration.
+ * Forwards KV, session and event requests to the bridged Consul, so that an application that migrates to the registry keeps its
+ * configuration.
  *
- * <p>Consul sees the bridge's token, which may write the whole catalog, and never the caller's. So the caller's permissions are checked
- * here, and each request is rebuilt from its parsed parts: nothing but these operations can reach Consul. Thread-safe, never blocks.
+ * <p>Consul receives the bridge's token, which may write the whole catalog, and never the caller's. Therefore this class checks the
+ * caller's permissions and rebuilds each request from its parsed parts, so that no other operation can reach Consul. Thread-safe and
+ * non-blocking.
  */
 final class ForwardedKv implements KvApi {
-    /** Grants name {@code kv}, {@code session} and {@code event} in this namespace. {@code discover:*} must not reveal stored secrets. */
+    /**
+     * The namespace in which grants name the resources {@code kv}, {@code session} and {@code event}. It is separate so that
+     * {@code discover:*} does not reveal stored secrets.
+     */
     static final String NAMESPACE = "consul-bridge";
 
-    /** Each takes a socket from the node's reserve of file descriptors. The two kinds cannot starve each other. */
+    /**
+     * Limits on concurrent forwarded requests, each of which uses one of the node's reserved file descriptors. Blocking queries and other
+     * requests have separate limits, so they cannot starve each other.
+     */
     private static final int MAX_BLOCKING_QUERIES = 512;
 
     private static final int MAX_OTHER_REQUESTS = 128;
@@ -63,14 +71,14 @@ final class ForwardedKv implements KvApi {
                     .thenApply(AggregatedHttpResponse::toHttpResponse);
         }
         long waitMillis = Queries.waitMillis(call.parameter("wait"));
-        // Consul adds up to a sixteenth.
+        // Consul adds up to 1/16 of the wait time as jitter.
         Duration timeout = ForwardingClient.TIMEOUT.plusMillis(waitMillis + waitMillis / 16);
         return authorizeRead(call)
                 .thenCompose(allowed -> holding(
                         blockingQueries,
                         1,
                         MAX_BLOCKING_QUERIES + " blocking queries",
-                        // The permission may have been revoked during the wait.
+                        // Authorize again, because the permission may have been revoked during the wait.
                         () -> send(call, target, new byte[0], timeout, () -> authorizeRead(call))))
                 .thenApply(AggregatedHttpResponse::toHttpResponse);
     }
@@ -84,7 +92,7 @@ final class ForwardedKv implements KvApi {
         Need[] needs = (transaction ? Stream.of(Verb.REGISTER, Verb.DISCOVER) : Stream.of(Verb.REGISTER))
                 .map(verb -> need(verb, call))
                 .toArray(Need[]::new);
-        // Whoever knows the id of a session can release its locks.
+        // Keep session ids out of the audit log: knowing an id is enough to release the session's locks.
         String what = "forward " + call.request().method() + " /v1/" + call.route()
                 + (call.route().startsWith("session") ? "" : call.name()) + " to Consul";
         return holding(
@@ -95,7 +103,10 @@ final class ForwardedKv implements KvApi {
                 .thenApply(AggregatedHttpResponse::toHttpResponse);
     }
 
-    /** An open registry has no permissions to confirm, so it forwards reads even without a quorum. */
+    /**
+     * Authorizes a forwarded read, linearizably unless it is a stale read. If access control is not enforced, there are no permissions to
+     * confirm, so reads are forwarded even without a quorum.
+     */
     private CompletableFuture<Seen> authorizeRead(Call call) {
         Need need = need(Verb.DISCOVER, call);
         return catalogs.read(call.caller(), Catalogs.LOCAL, need)
@@ -139,11 +150,14 @@ final class ForwardedKv implements KvApi {
                 .whenComplete((done, failure) -> limit.release(permits));
     }
 
-    /** Starts from the raw path, because blanks and a trailing slash are part of a key. */
+    /**
+     * Returns the path and query to forward, without the caller's token. Uses the raw path, because spaces and a trailing slash are part of
+     * a key.
+     */
     private static String target(Call call) {
         String path = ConsulRoutes.belowV1(RawPath.of(call.context().rawPath()));
         String encodedName = path.substring(Math.min(path.length(), call.route().length()));
-        // One character for each byte.
+        // ISO-8859-1 maps each byte to one character, so the key's bytes are preserved.
         List<String> segments = List.of(
                 URLDecoder.decode(encodedName.replace("+", "%2B"), ISO_8859_1).split("/", -1));
         if (segments.contains("..") || segments.contains(".")) {
@@ -158,7 +172,10 @@ final class ForwardedKv implements KvApi {
                 + (query.isEmpty() ? "" : '?' + query.toQueryString());
     }
 
-    /** A transaction can also change nodes, services and checks, which would bypass the permissions on services. */
+    /**
+     * Returns the body of a transaction, which must contain only KV operations. Operations on nodes, services or checks would bypass the
+     * permissions on services.
+     */
     private static byte[] keyOperations(Call call) {
         return Answers.bytes(Fields.list("body", RequestJson.read(call.request()), (name, operation) -> {
             List<Map.Entry<String, JsonNode>> parts = operation.properties().stream()

@@ -29,13 +29,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Sends requests to the bridged Consul with the bridge's token. It uses no thread while Consul blocks a query, and follows no redirect.
- * Thread-safe.
+ * An asynchronous HTTP client that forwards requests to the bridged Consul with the bridge's token. Uses no thread while a blocking query
+ * waits, and does not follow redirects. Thread-safe.
  */
 final class ForwardingClient {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** One change can wake all blocking queries. Their bodies are read a few at a time; the others wait in their sockets. */
+    /**
+     * Maximum number of response bodies that are read concurrently. One change can wake all blocking queries; the remaining bodies wait in
+     * their socket buffers.
+     */
     private static final int MAX_BODIES_AT_ONCE = 4;
 
     private static final long MAX_BODY_BYTES =
@@ -45,11 +48,11 @@ final class ForwardingClient {
     private final Executor executor;
     private final HttpClient client;
 
-    /** Each completes when the last body that was queued behind it has been read. */
+    /** One future per concurrent body reader, which completes when the last body queued for that reader has been read. */
     private final Queue<CompletableFuture<?>> readers =
             new ArrayDeque<>(Collections.nCopies(MAX_BODIES_AT_ONCE, CompletableFuture.completedFuture(true)));
 
-    /** {@code executor} may block on DNS. */
+    /** Creates a client. Tasks on {@code executor} may block on DNS lookups. */
     ForwardingClient(ServerUrl url, Executor executor) {
         this.url = url;
         this.executor = executor;
@@ -62,10 +65,11 @@ final class ForwardingClient {
     }
 
     /**
-     * Returns Consul's response, whatever its status, or fails with a {@link Refusal} or with the failure of {@code beforeBody}.
+     * Returns Consul's response regardless of its status, or fails with a {@link Refusal} or with the failure of {@code beforeBody}.
      *
      * @param target the encoded path below {@code /v1/}, with its query
-     * @param beforeBody runs when Consul has responded. The body stays in its socket until the result completes, and is discarded if it fails
+     * @param beforeBody runs when the response headers arrive. The body is read only after its result completes, and is discarded if it
+     *     fails
      * @param callerGone aborts the request when it completes
      */
     CompletableFuture<AggregatedHttpResponse> send(
@@ -95,7 +99,7 @@ final class ForwardingClient {
     @SuppressWarnings("TypeParameterUnusedInFormals") // never returns
     private static <T> T fail(Throwable failure) {
         Throwable cause = Failures.cause(failure);
-        // Only the class: the message of an invalid header quotes the token.
+        // Report only the exception class: the message for an invalid header would contain the token.
         throw cause instanceof Refusal refusal
                 ? refusal
                 : new Refusal(
@@ -109,7 +113,7 @@ final class ForwardingClient {
                 .thenApply(bytes -> AggregatedHttpResponse.of(headers(response), HttpData.wrap(bytes)));
     }
 
-    /** A body without a subscriber would keep its connection open. */
+    /** Discards a response body. Without a subscriber, the body would keep its connection open. */
     private static void discard(Flow.Publisher<List<ByteBuffer>> body) {
         BodyReader reader = new BodyReader();
         reader.result.cancel(false);
@@ -124,7 +128,10 @@ final class ForwardingClient {
                 .build();
     }
 
-    /** {@link HttpClient} rejects some host names, such as those with an underscore, so these are resolved here. */
+    /**
+     * Returns the base URL. {@link HttpClient} rejects some host names, such as those with an underscore, so they are resolved to an IP
+     * address first.
+     */
     private ServerUrl base() {
         if (URI.create(url.toString()).getHost() != null) {
             return url;
@@ -138,7 +145,10 @@ final class ForwardingClient {
         }
     }
 
-    /** A raw value is any caller's text, and must not run as a page of this node. */
+    /**
+     * Returns the response headers to pass on. Adds a sandbox policy, because a raw KV value is untrusted content that a browser must not
+     * run with this node's origin.
+     */
     private static ResponseHeaders headers(HttpResponse<?> response) {
         ResponseHeadersBuilder headers = ResponseHeaders.builder(response.statusCode())
                 .add("X-Content-Type-Options", "nosniff")

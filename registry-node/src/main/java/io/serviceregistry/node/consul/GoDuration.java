@@ -3,7 +3,10 @@ package io.serviceregistry.node.consul;
 import io.serviceregistry.node.config.Quoted;
 import java.util.regex.Pattern;
 
-/** Durations as Go prints them: {@code 1m30s}, {@code 1.5s}, {@code 0}. Those of the configuration have no fractions and no units below ms. */
+/**
+ * Parses durations in Go's format, such as {@code 1m30s}, {@code 1.5s} or {@code 0}. Unlike durations in the node configuration, they may
+ * have fractions and units below a millisecond.
+ */
 final class GoDuration {
     private static final int MAX_LENGTH = 64;
     private static final Pattern PART = Pattern.compile("(\\d++\\.?+\\d*+|\\.\\d++)(ns|[uµμ]s|ms|s|m|h)");
@@ -11,7 +14,7 @@ final class GoDuration {
 
     private GoDuration() {}
 
-    /** Rounded up, so that only zero is 0; {@code what} is named in the refusal. */
+    /** Returns a duration in milliseconds, rounded up so that only a zero duration gives 0. {@code what} names the field in errors. */
     static long millis(String what, String text) {
         if (text.length() > MAX_LENGTH || !FORM.matcher(text).matches()) {
             throw Refusal.invalid(

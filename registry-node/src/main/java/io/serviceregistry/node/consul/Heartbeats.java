@@ -12,9 +12,15 @@ import io.serviceregistry.node.service.RejectedException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The word of a TTL check: it renews the lease, and changes the catalog only when it is news, or when {@link TtlTimers} need it. */
+/**
+ * Handles updates of Consul TTL checks. An update renews the instance's lease, and changes the catalog only if the result has changed. For
+ * a check that {@link TtlTimers} expire, it restarts the timer instead, which always changes the catalog.
+ */
 record Heartbeats(Attempts attempts, Registrations registrations) {
-    /** Consul's {@code check_update_interval}. A note with the time in it would else wake every watcher at every heartbeat. */
+    /**
+     * Minimum interval between updates that change only a check's output, like Consul's {@code check_update_interval}. Otherwise an output
+     * that contains a timestamp would wake every watcher at every heartbeat.
+     */
     private static final long OUTPUT_EVERY_MILLIS = 300_000;
 
     private static final String OF_SERVICE = "service:";
@@ -39,13 +45,17 @@ record Heartbeats(Attempts attempts, Registrations registrations) {
                 return registrations.update(
                         call.caller(), null, listing.reported(timed.get(), status, Definition.shortened(output)));
             }
-            // The status first: a lapsed instance that comes back sick must not pass for a moment.
+            // Write the status before renewing, so that an expired instance that returns unhealthy never appears
+            // healthy.
             return report(call, seen, listing, status, Definition.shortened(output))
                     .thenCompose(reported -> renew(call, listing));
         });
     }
 
-    /** A copy of the bridge is unknown, so that its owner registers here. */
+    /**
+     * Returns the instance that a check belongs to. An instance that the bridge copied is reported as unknown, so that its client registers
+     * it with the registry.
+     */
     private static Listing find(Seen seen, String node, String checkId) {
         return seen.findByCheck(node, checkId)
                 .or(() -> checkId.startsWith(OF_SERVICE)
@@ -89,7 +99,7 @@ record Heartbeats(Attempts attempts, Registrations registrations) {
                     if (!renewed.exceptions().unknown().isEmpty()
                             || !renewed.exceptions().replaced().isEmpty()) {
                         throw new RejectedException(
-                                renewed.position(), Rejection.LEASE_UNKNOWN, 0); // the next attempt sees why
+                                renewed.position(), Rejection.LEASE_UNKNOWN, 0); // the retry determines the cause
                     }
                 });
     }

@@ -13,12 +13,12 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 
-/** A Consul agent by HTTP. The password of its URL is the token, so no redirect is followed. */
+/** A blocking HTTP client for a real Consul agent. Sends the URL's password as the ACL token, and therefore follows no redirects. */
 record HttpAgent(ServerUrl url) implements RemoteAgent {
     private static final JsonMapper JSON = new JsonMapper();
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /** Some 20,000 instances of one service, or as many as a small heap can hold as a tree. */
+    /** Maximum response size: about 20,000 instances of one service, or less if the heap is too small for their JSON tree. */
     private static final int MAX_BYTES =
             (int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32);
 
@@ -43,7 +43,7 @@ record HttpAgent(ServerUrl url) implements RemoteAgent {
         var unused = body(connection);
     }
 
-    /** Java's newer client takes no host with an underscore. */
+    /** Opens a connection with {@code HttpURLConnection}, because {@code java.net.http} rejects host names with an underscore. */
     private HttpURLConnection open(String method, String path) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url + "/v1/" + path).toURL().openConnection(Proxy.NO_PROXY);

@@ -8,15 +8,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Updates the index, and wakes the blocking queries, when the node's state changes. It sets no timer while nothing changes, unless an
- * instance has a check for the {@link TtlTimers}. Only {@link #changed} may be called from other threads than that of the index.
+ * Updates the Consul catalog and wakes blocking queries when the node's state changes. Schedules nothing while idle, unless an instance has
+ * a check that {@link TtlTimers} expire. Confined to the catalog's thread, except for {@link #changed}.
  */
 final class IndexUpdater {
     private static final long TTL_TIMERS_EVERY_MILLIS = 250;
 
     /**
-     * An update visits every distinct query. Under a stream of changes, a pause of this many times its duration limits updates to a
-     * quarter of a core. A change that arrives after the pause is not delayed.
+     * The pause after a catalog update, as a multiple of the update's duration. An update visits every distinct blocking query, so under
+     * constant change the pause limits updates to a quarter of a core. A change that arrives after the pause is not delayed.
      */
     private static final int PAUSE_FACTOR = 3;
 
@@ -40,7 +40,7 @@ final class IndexUpdater {
         this.pauseUntilNanos = clock.monotonicNanos();
     }
 
-    /** Schedules an update, unless one is about to start. Never blocks or throws. */
+    /** Schedules a catalog update unless one is already pending. Never blocks or throws. */
     void changed() {
         if (updateScheduled.compareAndSet(false, true)) {
             schedule(this::update, pauseUntilNanos - clock.monotonicNanos());
@@ -76,7 +76,7 @@ final class IndexUpdater {
         try {
             var unused = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
-            // The node is stopping, and has ended all blocking queries.
+            // The node is stopping, and has already completed all blocking queries.
         }
     }
 }

@@ -5,7 +5,7 @@ import io.serviceregistry.node.consul.Operation.Way;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Consul's KV store with its transactions, sessions and events. The registry stores none of them. */
+/** Consul's endpoints for the KV store, transactions, sessions and events. The registry itself stores none of this data. */
 interface KvApi {
     CompletableFuture<HttpResponse> read(Call call);
 

@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** An instance of any door, as Consul's clients see it. */
+/** A registry instance as the Consul API presents it, regardless of the protocol through which it was registered. */
 record Listing(InstanceView view, Document document) {
     static final String SERVICE_MAINTENANCE = "_service_maintenance:";
     static final String NODE_MAINTENANCE = "_node_maintenance";
     static final String MAINTENANCE = "maintenance";
     static final String TTL_EXPIRED = "TTL expired";
 
-    /** A check and how it stands. */
+    /** A health check with its current status and output. */
     record Shown(Document.Label label, CheckStatus status, String output) {}
 
     static Listing of(InstanceView view) {
@@ -44,7 +44,7 @@ record Listing(InstanceView view, Document document) {
         return view.instance().leaseId();
     }
 
-    /** The name of the service as Consul's clients write it. */
+    /** Returns the service name as Consul clients see it, without the registry's escapes. */
     String name() {
         return ServiceNames.toConsul(key().service().service());
     }
@@ -65,21 +65,21 @@ record Listing(InstanceView view, Document document) {
         return document.node().guest();
     }
 
-    /** The bridge would undo a change of its copy. */
+    /** Throws if the bridge copied this instance from Consul, because the bridge would revert any change. */
     void requireOriginal() {
         if (document.copied()) {
             throw Refusal.invalid("The service " + Quoted.of(id()) + " is registered in Consul: change it there");
         }
     }
 
-    /** The metadata of the instance, with the entries that did not fit into it. */
+    /** Returns the metadata as it was registered, including the entries that did not fit into the instance's metadata. */
     SortedMap<String, String> registeredMeta() {
         SortedMap<String, String> meta = new TreeMap<>(document.extraMeta());
         meta.putAll(spec().metadata());
         return meta;
     }
 
-    /** Spring reads the zone and the scheme from here. */
+    /** Returns the {@code Meta} field, with the {@code zone} and {@code secure} entries from which Spring reads the zone and scheme. */
     SortedMap<String, String> meta() {
         SortedMap<String, String> meta = registeredMeta();
         if (!spec().zone().isEmpty()) {
@@ -92,7 +92,10 @@ record Listing(InstanceView view, Document document) {
         return meta;
     }
 
-    /** The status decides: another door may have changed it since the reasons were given. */
+    /**
+     * Returns the maintenance reasons. The instance's status decides whether it is in maintenance, because another protocol may have
+     * changed the status after the reasons were stored.
+     */
     Document.Maintenance maintenance() {
         if (!isAway(spec().status())) {
             return Document.Maintenance.NONE;
@@ -102,7 +105,7 @@ record Listing(InstanceView view, Document document) {
                 : document.maintenance();
     }
 
-    /** The check behind a label, unless another door has taken it away. */
+    /** Returns the registry check for a Consul check, or empty if it was removed through another protocol. */
     Optional<Check> findCheck(Document.Label label) {
         int position = document.checks().indexOf(label);
         return spec().checks().stream()
@@ -110,7 +113,10 @@ record Listing(InstanceView view, Document document) {
                 .findAny();
     }
 
-    /** At least one, as fabio demands. The worst of them says what every other door says of the instance. */
+    /**
+     * Returns the checks to present to Consul clients. There is at least one, as fabio requires, and their worst status matches the
+     * instance's status in the other protocols.
+     */
     List<Shown> checks() {
         List<Shown> checks = new ArrayList<>();
         for (Document.Label label : document.checks()) {
@@ -126,7 +132,8 @@ record Listing(InstanceView view, Document document) {
             checks.add(away(SERVICE_MAINTENANCE + id(), "Service Maintenance Mode", reason));
         }
         if (!maintenance().ofNode().isEmpty()) {
-            // Clients apply a check of the node to all its services, so a guest's is one of its own service.
+            // Clients apply a node check to all services of the node, so a registrant without the permission for the
+            // node gets a service check instead.
             checks.add(away(
                     isGuest() ? NODE_MAINTENANCE + ':' + id() : NODE_MAINTENANCE,
                     "Node Maintenance Mode",
@@ -145,7 +152,10 @@ record Listing(InstanceView view, Document document) {
                 : new Shown(label, check.status(), check.output());
     }
 
-    /** Returns the update that sets the result of a check with a timer and restarts the timer, unless the instance has changed. */
+    /**
+     * Returns the update that sets the result of a TTL check with its own timer and restarts the timer. The update is conditional on the
+     * instance's current revision.
+     */
     InstanceUpdate reported(Document.Label label, CheckStatus status, String output) {
         String name = label.key(document.checks().indexOf(label));
         List<Check> checks = spec().checks().stream()

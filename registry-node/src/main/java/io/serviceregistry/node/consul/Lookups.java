@@ -5,14 +5,14 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The ways in which Consul's clients name instances, none of which is the registry's key. Immutable.
+ * Immutable secondary indexes for the names by which Consul clients address instances, none of which is the registry's instance key.
  *
- * @param byId by {@linkplain #within node and} service id
- * @param byCheck by node and check id
- * @param spellings the names of services, by the same in small letters
- * @param tags by service
- * @param fineWeights by service
- * @param withTimers under one name, the instances that have a check for {@link TtlTimers}
+ * @param byId instances by {@linkplain #within node and} service id
+ * @param byCheck instances by node and check id
+ * @param spellings service names by their lower-case form
+ * @param tags tags by service
+ * @param fineWeights the weights that are not multiples of 100, by service
+ * @param withTimers the instances with a check that {@link TtlTimers} expire, all under the empty key
  */
 record Lookups(
         Bags<InstanceKey> byNode,
@@ -37,7 +37,7 @@ record Lookups(
         return spellings.of(service.toLowerCase(Locale.ROOT)).contains(service);
     }
 
-    /** Puts an instance in with 1, takes it out with -1. */
+    /** Returns a copy with the instance added if {@code times} is 1, or removed if it is -1. */
     Lookups add(Listing listing, int times) {
         Bags<InstanceKey> checks = byCheck;
         for (Document.Label label : listing.document().checks()) {

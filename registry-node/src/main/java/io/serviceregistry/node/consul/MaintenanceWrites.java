@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Maintenance is the instance's own status {@code OUT_OF_SERVICE}. An override would need the right to operate, and would outlast the
- * deregistration that ends maintenance in Consul. The maintenance of a node is that of all its instances.
+ * Implements Consul's maintenance mode by setting the instance's own status to {@code OUT_OF_SERVICE}. A status override would require the
+ * operate permission, and would survive the deregistration that ends maintenance in Consul. Node maintenance is applied to each instance of
+ * the Consul node.
  */
 record MaintenanceWrites(Attempts attempts, Registrations registrations, Administration administration) {
     CompletableFuture<Void> ofService(Call call) {
@@ -23,7 +24,8 @@ record MaintenanceWrites(Attempts attempts, Registrations registrations, Adminis
                     listing,
                     new Document.Maintenance(reason, listing.maintenance().ofNode()));
             StatusOverride override = listing.view().override();
-            // An override of the instance shows as maintenance too, and ends with it if the caller may lift it.
+            // A status override on the instance also appears as maintenance, so disabling maintenance clears it if the
+            // caller has the permission.
             if (!reason.isEmpty()
                     || override == null
                     || override.scope().isWide()
@@ -71,7 +73,7 @@ record MaintenanceWrites(Attempts attempts, Registrations registrations, Adminis
                                 : null));
     }
 
-    /** Empty to end it. */
+    /** Returns the requested maintenance reason, or an empty string if the request disables maintenance. */
     private static String reason(Call call) {
         if (call.parameter("enable").isEmpty()) {
             throw Refusal.invalid("Missing value for enable");

@@ -12,29 +12,32 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides which instances define a node. Each instance stores a copy of its node, so a change of the node is written to all of them.
+ * Decides which instances define the address and metadata of a Consul node. Each instance stores a copy of its node, so a change of the
+ * node is written to all of its instances.
  *
- * <p>A node name is an {@linkplain Aliases alias}. As in Consul, the permission for a service is enough to register it on any node. Without
- * the permission for the node's name the instance is a guest: it does not decide the node's address, metadata or name in DNS.
+ * <p>A node name is an {@linkplain Aliases alias}. As in Consul, the permission for a service is enough to register it on any node. If the
+ * registrant lacks the permission for the node's name, the instance is a guest: it does not determine the node's address, metadata or DNS
+ * name.
  */
 public final class NodeClaims {
-    /** Orders instances by how far they are trusted to describe their node, the most trusted last. */
+    /** Orders instances by how far they are trusted to describe their Consul node, the most trusted last. */
     static final Comparator<Listing> BY_TRUST =
             Comparator.comparing(Listing::isOfThisDoor).thenComparing(listing -> !listing.isGuest());
 
     /**
-     * What an instance that was registered through the Consul API states about its node.
+     * The node information stored with an instance that was registered through the Consul API.
      *
-     * @param address may be empty
+     * @param address the node's address; may be empty
+     * @param guest true if the registrant lacked the permission for the node's name
      */
     public record Claim(String address, boolean guest) {}
 
-    /** A node as {@code catalog/register} leaves it, and the other instances to which it must be written, in this order. */
+    /** The state of a Consul node after {@code catalog/register}, and the other instances to which it must be written, in order. */
     record Update(Document.Node node, List<Listing> followers) {}
 
     private NodeClaims() {}
 
-    /** Returns empty for an instance of another protocol. */
+    /** Returns the node information of an instance, or empty if the instance was registered through another protocol. */
     public static Optional<Claim> of(InstanceSpec spec) {
         if (!spec.origin().door().equals(Document.DOOR)) {
             return Optional.empty();
@@ -43,17 +46,17 @@ public final class NodeClaims {
         return Optional.of(new Claim(node.address(), node.guest()));
     }
 
-    /** Returns true if the caller may use a node name. Its own address needs no permission. */
+    /** Returns true if the caller may use a Consul node name. A name that equals the caller's own address requires no permission. */
     static boolean mayClaim(Call call, Seen seen, String node) {
         return node.equals(call.node().address())
                 || seen.from().rights().allow(Aliases.need(seen.catalog().namespace(), node));
     }
 
     /**
-     * Plans the change of a node that comes with the registration of a service.
+     * Computes the change of a Consul node that a service registration implies.
      *
-     * @param skip true to leave an existing node as it is
-     * @throws Refusal if it would move an instance that the caller may not change
+     * @param skip true to leave an existing node unchanged
+     * @throws Refusal if the change would alter the node address of an instance that the caller may not modify
      */
     static Update update(Call call, Seen seen, Registration registration, boolean skip) {
         Document.Node given = registration.node();
@@ -84,12 +87,16 @@ public final class NodeClaims {
                                 + " needs REGISTER on its name and on all its services");
             }
         }
-        // Only the first resident is compared above. It is written last, so a retry finishes an interrupted change.
+        // Only the node's first instance is compared above. It is written last, so a retry finishes an interrupted
+        // change.
         Collections.reverse(followers);
         return new Update(next, followers);
     }
 
-    /** Leaves out the guests of other callers, so that they cannot block a change. */
+    /**
+     * Returns the instances registered on a node through the Consul API. Omits those of other callers that lacked the permission for the
+     * node, so that they cannot block a change.
+     */
     private static Stream<Listing> residents(Seen seen, String node) {
         return seen.catalog()
                 .ofNode(node)

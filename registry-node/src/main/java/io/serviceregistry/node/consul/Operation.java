@@ -11,19 +11,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * One call of Consul's API.
+ * An endpoint of the Consul API with its handler.
  *
- * @param path below {@code /v1/}; with a slash at its end when a name follows, which may have slashes of its own
+ * @param path the path below {@code /v1/}. It ends with a slash if a name follows, which may itself contain slashes
  */
 record Operation(Way way, String path, Function<Call, CompletableFuture<HttpResponse>> answer) {
     private static final List<String> OF_BROWSERS = List.of("origin", "referer", "sec-fetch-site", "accept-language");
 
-    /** How it is called. */
+    /** The HTTP methods that an endpoint accepts. */
     enum Way {
         GET,
         PUT,
         DELETE,
-        /** python-consul 0.7 still writes by GET, as Consul allowed before 1.0. */
+        /** PUT, or GET from python-consul 0.7, which still writes with GET as Consul allowed before 1.0. */
         PUT_OR_PYTHONS_GET
     }
 
@@ -31,7 +31,7 @@ record Operation(Way way, String path, Function<Call, CompletableFuture<HttpResp
         return new Operation(Way.GET, path, answer);
     }
 
-    /** Answered 200, never 204, which consul-api and python-consul take for a failure. */
+    /** Returns a write endpoint. It responds with 200 and not 204, which consul-api and python-consul treat as a failure. */
     static Operation write(Way way, String path, Function<Call, CompletableFuture<Void>> write) {
         String body = path.startsWith("catalog/") ? "true" : "";
         return new Operation(
@@ -53,8 +53,9 @@ record Operation(Way way, String path, Function<Call, CompletableFuture<HttpResp
     }
 
     /**
-     * Any web page can make a browser send a GET, by an image, and without an origin. So a GET writes only when it names Python as its
-     * agent, which a page cannot set without a preflight, and has nothing that browsers add.
+     * Returns true if this endpoint accepts the request's method. To prevent CSRF, a GET may write only if it has a Python user agent and
+     * no browser headers: any web page can trigger a GET without an {@code Origin} header through an image, but cannot set the user agent
+     * without a preflight.
      */
     boolean takes(RequestHeaders request) {
         return request.method() == method()

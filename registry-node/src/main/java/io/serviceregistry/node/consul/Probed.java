@@ -13,14 +13,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP, TCP or gRPC check as the cluster runs it.
+ * A Consul HTTP, TCP or gRPC check, converted to a probe that the cluster runs.
  *
  * @param target {@code scheme://host:port}, which becomes an endpoint of the instance
  */
 record Probed(String target, Probe probe) {
     private static final long CONSULS_TIMEOUT_MILLIS = 10_000;
 
-    // Times are brought within the rules of probes: Spring Cloud Consul 5 would not notice a refusal.
+    // Probe intervals and timeouts are clamped to these limits, because Spring Cloud Consul 5 would ignore a rejected
+    // registration.
     private static final long MIN_INTERVAL_MILLIS = 1_000;
     private static final long MAX_INTERVAL_MILLIS = 86_400_000;
     private static final long MIN_TIMEOUT_MILLIS = 10;
@@ -32,12 +33,15 @@ record Probed(String target, Probe probe) {
     private static final Pattern NOT_IN_A_QUERY =
             Pattern.compile("[^\\w.~!$&'()*+,;=:@/?\\[\\]%-]+|%(?!\\p{XDigit}{2})");
 
-    /** Go's client sets these itself, whatever the check says. */
+    /** Headers that are dropped from a check definition, because Consul's Go HTTP client sets them itself. */
     private static final Set<String> FRAMING = Set.of("connection", "content-length", "transfer-encoding", "trailer");
 
     private static final Pattern OWN_HOST = Pattern.compile("localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|[0:]+:1?");
 
-    /** {@code agent} is the address of the caller: where an agent would stand, and so what {@code localhost} means. */
+    /**
+     * Parses an HTTP, TCP or gRPC check. {@code agent} is the caller's address, where a Consul agent would run; it replaces
+     * {@code localhost} in the target.
+     */
     static Probed read(String type, Fields check, String agent) {
         Probe.Kind kind = Probe.Kind.valueOf(type.toUpperCase(Locale.ROOT));
         String scheme = switch (kind) {
@@ -64,13 +68,16 @@ record Probed(String target, Probe probe) {
                 probe(kind, path, headers(check, url.group(2)), check));
     }
 
-    /** As in a URL, a path that starts with two slashes gets the prefix {@code /.}, which is not sent. */
+    /**
+     * Returns the percent-encoded path and query. As in URL serialization, a path that starts with two slashes gets the prefix {@code /.},
+     * which is not sent.
+     */
     private static String pathAndQuery(String path, String query) {
         String absolute = path.isEmpty() ? "/" : path.replaceFirst("^//", "/.//");
         return Registration.encoded(NOT_IN_A_PATH, absolute) + Registration.encoded(NOT_IN_A_QUERY, query);
     }
 
-    /** Credentials of the URL become a header, whose value is hidden from readers. */
+    /** Returns the probe's headers. Credentials in the URL become an {@code Authorization} header, whose value reads never reveal. */
     private static SortedMap<String, String> headers(Fields check, @Nullable String userInfo) {
         SortedMap<String, String> headers =
                 check.map("Header", (name, values) -> String.join(", ", Fields.list(name, values, Fields::text)));

@@ -31,12 +31,14 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.StreamSupport;
 
-/** The frame of every read that has an index: its consistency, its wait and its headers. Thread-safe, never blocks. */
+/**
+ * Implements the consistency modes, blocking and response headers of all Consul reads that return an index. Thread-safe and non-blocking.
+ */
 final class Queries {
     private static final long DEFAULT_WAIT_MILLIS = 300_000;
     private static final long MAX_WAIT_MILLIS = 600_000;
 
-    /** Clients allow a sixteenth more than they ask for. It spreads those who began together. */
+    /** Up to 1/16 of the wait time is added as jitter, which clients allow for. It spreads out queries that started together. */
     private static final int JITTER = 16;
 
     private static final Duration TO_CONFIRM_NAMES = Duration.ofSeconds(1);
@@ -61,7 +63,10 @@ final class Queries {
         this.random = random;
     }
 
-    /** Callers share the answer: it may depend on the path, the choosing parameters and the right to discover, and on nothing else. */
+    /**
+     * Runs a read whose response is shared between callers. The result may depend only on the path, the filter parameters and the caller's
+     * discover permissions.
+     */
     CompletableFuture<HttpResponse> answer(Call call, Topic topic, Function<Seen, Object> answer, Need... needs) {
         return await(call, topic, needs)
                 .thenCompose(seen -> answers.apply(topic)
@@ -81,7 +86,7 @@ final class Queries {
                                 call.context(), jsonHeaders(call, topic, seen, shared.version()), shared.body())));
     }
 
-    /** The same of an answer for this caller alone. */
+    /** Runs a read like {@link #answer}, but does not share the response with other callers. */
     CompletableFuture<HttpResponse> answerAlone(Call call, Topic topic, Function<Seen, Object> answer, Need need) {
         return await(call, topic, need)
                 .thenCompose(seen -> answers.apply(topic)
@@ -94,7 +99,7 @@ final class Queries {
                                         Answers.body(known(seen, answer.apply(seen))))));
     }
 
-    /** Returns the result, unless it is empty and comes from a view of unknown age. */
+    /** Returns the result, or throws if it is empty and comes from a view of unknown staleness. */
     private static Object known(Seen seen, Object result) {
         if (!seen.from().isAgeUnknown()) {
             return result;
@@ -112,7 +117,7 @@ final class Queries {
         return result;
     }
 
-    /** What to answer from, once the call has waited as it asks to. */
+    /** Returns the catalog from which to respond. If the request has an {@code index}, first waits for a change or the timeout. */
     CompletableFuture<Seen> await(Call call, Topic topic, Need... needs) {
         if (call.has("stale") && call.has("consistent")) {
             throw Refusal.invalid("Cannot specify ?stale with ?consistent, conflicting semantics.");
@@ -125,8 +130,8 @@ final class Queries {
                         : completedFuture(seen))
                 .thenCompose(seen -> {
                     long index = Topic.fromHeader(given, seen);
-                    // An index that is still ahead is of another server. Its client starts anew when it gets a lower
-                    // one.
+                    // An index that is still ahead of the state comes from another cluster. Respond at once: clients
+                    // reset when they receive a lower index.
                     if (index > topic.index(seen.catalog()) || topic.unchangedSince(seen.catalog()) > index) {
                         return completedFuture(seen);
                     }
@@ -164,7 +169,8 @@ final class Queries {
 
     private CompletableFuture<Seen> read(Call call, Topic topic, Need... needs) {
         Caller caller = call.caller();
-        // Spring's health page asks for the names, and an error there makes healthy services report themselves sick.
+        // Spring's health indicator lists the service names, and reports a healthy application as unhealthy on an
+        // error, so this read falls back to the local state.
         boolean mustAnswer = topic.equals(Topic.NAMES) && !call.has("consistent");
         if (call.has("stale") || topic.equals(Topic.NOTHING) || (mustAnswer && !knowsLeader.getAsBoolean())) {
             return catalogs.read(caller, Catalogs.LOCAL, needs);
@@ -190,7 +196,7 @@ final class Queries {
                 .longValue();
     }
 
-    /** As JSON, so that no value can pass for another part. */
+    /** Returns the key under which a response is shared. It is encoded as JSON, so that its parts cannot be confused. */
     private String key(Call call, Seen seen) {
         return new String(
                 Answers.bytes(List.of(

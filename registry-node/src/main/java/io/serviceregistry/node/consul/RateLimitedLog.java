@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Logs warnings that callers can trigger at will: at most ten a minute, and each text once an hour. Thread-safe. */
+/** Rate-limits warnings that clients can trigger: logs at most ten per minute, and each distinct text once per hour. Thread-safe. */
 final class RateLimitedLog {
     static final int MAX_LINES_A_MINUTE = 10;
 

@@ -16,11 +16,11 @@ import io.serviceregistry.node.service.InvalidFieldException;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 
-/** An error in Consul's own words: a status and a line of plain text. */
+/** An error in Consul's format: an HTTP status and one line of plain text. */
 final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Consul's names for the fields of an instance, by a pattern of their paths. No path matches two. */
+    /** Maps patterns of the registry's field paths to Consul's field names, for error messages. No path matches two patterns. */
     private static final Map<String, String> FIELDS = Map.of(
             "key\\.service", "Name",
             "key\\.instance_id", "ID",
@@ -44,7 +44,7 @@ final class Refusal extends RuntimeException {
         return new Refusal(400, text);
     }
 
-    /** Of a {@code service} or a {@code check}. */
+    /** Returns Consul's 404 error for an unknown id. {@code kind} is {@code service} or {@code check}. */
     static Refusal unknown(String kind, String id) {
         return new Refusal(
                 404,
@@ -52,7 +52,7 @@ final class Refusal extends RuntimeException {
                         .formatted(kind, Quoted.of(id), kind, kind));
     }
 
-    /** Whatever was thrown. Consul's clients try again after a 500, and know neither 401 nor 503. */
+    /** Converts any exception to a Consul error. Consul clients retry after a 500, and handle neither 401 nor 503. */
     static Refusal of(Throwable thrown) {
         Throwable cause = Failures.cause(thrown);
         if (cause instanceof Refusal refusal) {

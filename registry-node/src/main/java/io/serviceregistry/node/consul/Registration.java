@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A service with its checks in Consul's terms, on its way to become an instance. */
+/** A Consul service registration with its checks, which can be converted to a registry instance. */
 record Registration(
         Document.Node node,
         String name,
@@ -35,7 +35,7 @@ record Registration(
     private static final Pattern WITH_PORT = Pattern.compile("[^:]*:[^:]*");
     private static final Pattern NOT_OF_AN_ID = Pattern.compile("[^!-~]+|%");
 
-    /** The body of {@code agent/service/register}. */
+    /** Parses the body of {@code agent/service/register}. */
     static Registration ofAgent(Document.Node node, Fields body) {
         if (body.text("Name").isEmpty() && (body.has("Service") || body.has("Services"))) {
             throw Refusal.invalid(
@@ -53,7 +53,7 @@ record Registration(
         return bare.with(checks);
     }
 
-    /** A service without its checks. */
+    /** Parses a Consul service definition without its checks. */
     static Registration read(Document.Node node, String name, Fields body) {
         if (name.isEmpty()) {
             throw Refusal.invalid("Missing service name");
@@ -77,7 +77,7 @@ record Registration(
                 node, name, service, body.map("Meta", Fields::text), List.of(), Document.Maintenance.NONE);
     }
 
-    /** An instance as it stands, to be registered with other checks. */
+    /** Returns the current registration of an instance, so that it can be registered again with other checks or node data. */
     static Registration of(Listing listing) {
         Document document = listing.document();
         if (!listing.isOfThisDoor() || document.copied()) {
@@ -93,8 +93,8 @@ record Registration(
     }
 
     /**
-     * A path loses a slash at its end and blanks around a name, and cannot contain a control character, so such a name or id could
-     * never be requested.
+     * Rejects a name or id that could never be addressed in a URL path. Paths lose a trailing slash and surrounding whitespace, and cannot
+     * contain control characters.
      */
     static void requireFitForAPath(String field, String id) {
         if (id.endsWith("/")
@@ -113,14 +113,17 @@ record Registration(
                 .toList();
     }
 
-    /** Consul's clients get a port, scheme or path back as it was registered; other protocols get the endpoint that it means. */
+    /**
+     * Validates a service's {@code Address} and returns the value to store. Consul clients get a port, scheme or path in it back unchanged;
+     * other protocols get the parsed endpoint.
+     */
     private static String serviceAddress(String given) {
         String address = given.strip();
         String host = host("service", ServiceAddress.of(address).host());
         return address.equals('[' + host + ']') ? host : address;
     }
 
-    /** Of a {@code service} or a {@code node}, without brackets. */
+    /** Validates a host and returns it without IPv6 brackets. {@code of} is {@code service} or {@code node}, for the error message. */
     static String host(String of, String address) {
         String host = address.strip().replaceFirst("^\\[(.*)]$", "$1");
         if (ANY_ADDRESS.matcher(host).matches()
@@ -144,7 +147,10 @@ record Registration(
         return new Registration(node, name, service, meta, checks, other);
     }
 
-    /** In place of a former one, of whose checks those that are not defined again stay if they are {@code kept}. */
+    /**
+     * Returns this registration merged with the checks of the previous one. A redefined check keeps its result; any other previous check is
+     * retained if it matches {@code kept}.
+     */
     Registration after(List<Definition> former, Predicate<Definition> kept) {
         Set<String> ids = checks.stream().map(check -> check.label().id()).collect(Collectors.toSet());
         return with(Stream.concat(
@@ -155,7 +161,7 @@ record Registration(
                 .toList());
     }
 
-    /** Returns the host at which the service is called. */
+    /** Returns the host at which clients reach the service. */
     String host() {
         return service.host(node);
     }
@@ -167,7 +173,10 @@ record Registration(
                 encoded(node.name()).replace("/", "%2F") + '/' + encoded(service.id()));
     }
 
-    /** Tags and metadata that do not fit an instance, such as the rules of fabio and Traefik, are visible to Consul's clients only. */
+    /**
+     * Converts this registration to a registry instance. Tags and metadata that violate the registry's rules, such as the routing rules of
+     * fabio and Traefik, remain visible to Consul clients only.
+     */
     InstanceDraft toDraft(String namespace, boolean copied) {
         Map<String, String> extraMeta = extraMeta();
         Map<String, String> metadata = new TreeMap<>(meta);
@@ -201,7 +210,10 @@ record Registration(
                 document.toOrigin());
     }
 
-    /** Only entries that Consul accepts are set aside. The rules of instances reject any others that do not fit. */
+    /**
+     * Returns the metadata entries that are valid in Consul but do not fit into an instance. Entries that are invalid in both are left for
+     * instance validation to reject.
+     */
     private Map<String, String> extraMeta() {
         Map<String, String> extra = new TreeMap<>(meta);
         extra.keySet().removeAll(Fitting.metadata(new TreeMap<>(meta)).keySet());
@@ -211,7 +223,10 @@ record Registration(
         return extra;
     }
 
-    /** Consul knows no schemes. A service without a port has that of the scheme, so that other doors have its host. */
+    /**
+     * Returns the URI of the primary endpoint, inferring the scheme, for which Consul has no field. A service without a port gets the
+     * scheme's default port, so that other protocols still see its host.
+     */
     private String primary(String host) {
         ServiceAddress given = ServiceAddress.of(service.address());
         String usualScheme = Boolean.parseBoolean(meta.get("secure")) ? "https" : "http";
@@ -226,14 +241,14 @@ record Registration(
                 .orElse(scheme + at);
     }
 
-    /** The first TTL check that fits a lease is the lease. */
+    /** Returns the check that becomes the instance's lease: the first TTL check whose TTL does not exceed the maximum lease TTL. */
     private Optional<Definition> findLease() {
         return checks.stream()
                 .filter(check -> check.ttlMillis() != 0 && check.ttlMillis() <= LeaseTerms.MAX_TTL_MILLIS)
                 .findFirst();
     }
 
-    /** All other TTL checks get a timer. */
+    /** Returns the check attributes to store. Each TTL check other than the one that became the lease gets its own timer. */
     private List<Document.Label> labels() {
         Optional<Definition> lease = findLease();
         return checks.stream()
@@ -241,7 +256,10 @@ record Registration(
                 .toList();
     }
 
-    /** A lapsed instance stays unless its owner says otherwise: Spring Cloud Consul 5 never registers a second time. */
+    /**
+     * Returns the lease terms. An expired instance is removed only if its check sets {@code DeregisterCriticalServiceAfter}, because Spring
+     * Cloud Consul 5 never re-registers.
+     */
     private LeaseTerms lease() {
         return findLease()
                 .map(ttl -> new LeaseTerms(

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 
 /**
- * Port to the Consul at the other end of the bridge. Called by the bridge's thread alone; may block, for a bounded time. Paths are those
- * below {@code /v1/}. An {@link IOException} means that Consul is away; a {@link Refusal}, that it has answered with an error.
+ * A client for the real Consul that the bridge synchronizes with. Called only by the bridge's thread; may block for a bounded time. Paths
+ * are relative to {@code /v1/}. Throws {@link IOException} if Consul is unreachable, and {@link Refusal} if it returns an error.
  */
 interface RemoteAgent {
-    /** An answer and its {@code X-Consul-Index}. */
+    /** The body of a Consul response and its {@code X-Consul-Index} header. */
     record Answer(JsonNode json, String index) {}
 
     Answer get(String path) throws IOException;

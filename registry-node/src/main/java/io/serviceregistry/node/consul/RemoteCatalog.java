@@ -15,19 +15,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * All that the bridge has read of Consul's catalog.
+ * The catalog of a real Consul, as read by the bridge.
  *
- * @param originals what is registered there, as it is to be copied here
- * @param copies this cluster's copies there, each with its {@linkplain Export#stamp stamp}
- * @param unreadable the entries that mean nothing here, and why
- * @param unknown the services whose instances Consul has not told
+ * @param originals the services registered in Consul, in the form in which they are imported
+ * @param copies the instances that this cluster exported, each with its {@linkplain Export#stamp fingerprint}
+ * @param unreadable descriptions of the entries that cannot be imported, with the reasons
+ * @param unknown the services whose instances Consul failed to return
  */
 record RemoteCatalog(
         List<Registration> originals, Map<Export.Place, String> copies, List<String> unreadable, Set<String> unknown) {
-    /** Throws when Consul is away. */
+    /** Reads the whole catalog. Throws {@link IOException} if Consul is unreachable. */
     static RemoteCatalog read(RemoteAgent agent, String clusterId) throws IOException {
         JsonNode names = agent.get("catalog/services").json();
-        // To a token without rights Consul shows an empty catalog, and no error.
+        // If the token lacks permissions, Consul returns an empty catalog and no error.
         if (!names.has(CatalogQueries.CONSUL)) {
             throw new IOException(
                     "its catalog lacks the service consul (expected: a token that reads all services and nodes)");
@@ -36,7 +36,7 @@ record RemoteCatalog(
                 new RemoteCatalog(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), new HashSet<>());
         for (Map.Entry<String, JsonNode> service : names.properties()) {
             String name = service.getKey();
-            if (name.matches("(?s)(.*/)?\\.{0,2}(/.*)?")) { // Consul would redirect its path
+            if (name.matches("(?s)(.*/)?\\.{0,2}(/.*)?")) { // Consul would redirect the path of such a name
                 catalog.unreadable.add(Quoted.of(name) + " cannot be requested from Consul");
             } else if (!name.equals(CatalogQueries.CONSUL)) {
                 catalog.addService(agent, name, clusterId);
@@ -60,7 +60,10 @@ record RemoteCatalog(
         }
     }
 
-    /** No copy is copied, whichever cluster's it is. Consul finds a name in every letter case, and lists each by itself. */
+    /**
+     * Adds one entry of {@code health/service}. Copies exported by any registry cluster are never imported. Consul matches names
+     * case-insensitively but lists each spelling separately, so only exact matches are imported.
+     */
     private void add(String name, JsonNode entry, String clusterId) {
         String copiedBy = entry.path("Node").path("Meta").path(Export.MARK).asText();
         if (copiedBy.equals(clusterId)) {
@@ -80,7 +83,10 @@ record RemoteCatalog(
         }
     }
 
-    /** Consul goes on checking it; the copy has one check with the verdict, and without outputs, which change all the time. */
+    /**
+     * Converts a Consul entry to a registration. Consul keeps running the checks; the copy gets one check with their worst status, and
+     * without their outputs, which change constantly.
+     */
     private static Registration original(String name, Fields entry) {
         Fields node = entry.object("Node");
         Registration service = Registration.read(

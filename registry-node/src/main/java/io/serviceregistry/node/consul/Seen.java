@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The catalog as one caller may see it. It is at least as new as the view that judged him. */
+/** The Consul catalog together with one caller's permissions. The catalog is at least as new as the view that authorized the caller. */
 record Seen(Catalog catalog, ReadView from) {
     boolean mayDiscover(String service) {
         return from.rights().show(catalog.key(service));
@@ -34,12 +34,18 @@ record Seen(Catalog catalog, ReadView from) {
         return listings.filter(listing -> mayDiscover(listing.view()));
     }
 
-    /** Anybody can name any node and id. So a write knows only what its caller may register, and nobody else's id stands in its way. */
+    /**
+     * Filters the instances that the caller may register. Any caller can use any node name and service id, so writes ignore other
+     * instances, whose ids therefore cannot block them.
+     */
     Stream<Listing> writable(Stream<Listing> listings) {
         return listings.filter(listing -> may(Verb.REGISTER, listing));
     }
 
-    /** Other doors let several services of a host have one id; an instance of this door hides them. */
+    /**
+     * Returns the writable instance with this service id on a Consul node. Other protocols allow several services on a host to share an id;
+     * an instance registered through the Consul API takes precedence over them.
+     */
     Optional<Listing> find(String node, String id) {
         List<Listing> all = writable(catalog.withId(node, id)).toList();
         List<Listing> own = all.stream().filter(Listing::isOfThisDoor).toList();
@@ -50,12 +56,15 @@ record Seen(Catalog catalog, ReadView from) {
         return found.stream().findAny();
     }
 
-    /** The instance for which a check was defined. */
+    /** Returns the writable instance that has this check id on a Consul node. */
     Optional<Listing> findByCheck(String node, String checkId) {
         return writable(catalog.withCheck(node, checkId)).findFirst();
     }
 
-    /** The instances that this door has put on a node, for a write to all of them or none. A guest cannot block the node's owner. */
+    /**
+     * Returns the instances registered on a node through the Consul API, or throws if the caller may not write all of them. For a caller
+     * with the permission for the node, instances of other callers without that permission are skipped.
+     */
     Stream<Listing> wholeNode(Call call, String node) {
         boolean owner = NodeClaims.mayClaim(call, this, node);
         List<Listing> listings = catalog.ofNode(node)
@@ -68,7 +77,7 @@ record Seen(Catalog catalog, ReadView from) {
         return listings.stream();
     }
 
-    /** Of his own node he also sees what he may register. */
+    /** Filters the instances that the caller may discover or register. Used for reads of the caller's own Consul node. */
     Stream<Listing> own(Stream<Listing> listings) {
         return listings.filter(listing -> may(Verb.DISCOVER, listing) || may(Verb.REGISTER, listing));
     }

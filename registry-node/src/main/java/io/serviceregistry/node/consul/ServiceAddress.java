@@ -6,16 +6,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The parts of a service's {@code Address}. Consul does not parse the field, so some fleets put a port or a whole URL into it.
+ * The parsed {@code Address} of a Consul service. Consul does not validate the field, so some deployments put a port or a whole URL in it.
  *
- * @param scheme in lower case; empty if there is none
- * @param port 0 if there is none
+ * @param scheme the scheme in lower case, or empty if there is none
+ * @param port the port, or 0 if there is none
  */
 record ServiceAddress(String scheme, String host, int port) {
     private static final Pattern URL = Pattern.compile(
             "(?:([A-Za-z][A-Za-z0-9+.-]*)://)?(?:\\[([0-9A-Fa-f:.]+)]|([\\w.~-]+))(?::([0-9]{1,5}))?(?:/[!-~]*)?");
 
-    /** Any other text, such as an IPv6 address without brackets, is taken as the host. */
+    /** Parses an address. Text that is not in URL form, such as an IPv6 address without brackets, becomes the host. */
     static ServiceAddress of(String address) {
         Matcher parts = URL.matcher(address);
         if (!parts.matches()) {

@@ -6,8 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Maps between Consul's service names, which are any text, and the registry's. A character that the registry does not allow is written
- * as {@code _xHHHH_}, so {@code a:b} is {@code a_x003A_b} in permissions and in every other protocol. The mapping is a stored format.
+ * Maps between Consul's service names, which may be any text, and the registry's. A character that the registry does not allow is escaped
+ * as {@code _xHHHH_}, so {@code a:b} is {@code a_x003A_b} in permissions and in all other protocols. The mapping is a storage format and
+ * must not change.
  */
 final class ServiceNames {
     private static final Pattern NOT_ALLOWED = Pattern.compile("[^\\w.-]");
@@ -23,7 +24,7 @@ final class ServiceNames {
         });
     }
 
-    /** A name that is not the exact encoding of valid text stays as it is. */
+    /** Unescapes a registry service name. Returns it unchanged if it is not the exact encoding of valid text. */
     static String toConsul(String service) {
         if (!service.contains("_x")) {
             return service;

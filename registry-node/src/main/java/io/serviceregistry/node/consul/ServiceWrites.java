@@ -12,9 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Registers and deregisters services and their checks, by {@code /v1/agent} and by {@code /v1/catalog}. */
+/** Registers and deregisters services and their checks for Consul's {@code /v1/agent} and {@code /v1/catalog} endpoints. */
 record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfig config, RateLimitedLog log) {
-    /** That are asked whether their node is in maintenance: more than a host has, fewer than a fleet behind one address. */
+    /**
+     * Maximum number of instances that are scanned to find out if their Consul node is in maintenance. More than a typical host has, but
+     * fewer than a whole fleet behind one address.
+     */
     private static final int MAX_NEIGHBOURS = 256;
 
     private static final String REPLACED =
@@ -107,13 +110,13 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
         return put(call, seen, Registration.of(listing).on(to.asGuest(listing.isGuest())));
     }
 
-    /** What is not there counts as removed. */
+    /** Serves {@code catalog/deregister}. Succeeds if the service, check or node does not exist. */
     CompletableFuture<Void> deregisterInCatalog(Call call) {
         Fields body = call.body();
         String node = node(body);
         String serviceId = body.text("ServiceID");
         String checkId = body.text("CheckID");
-        // A misspelt ServiceID would take the whole node.
+        // Reject unknown fields: a misspelled ServiceID would deregister the whole node.
         body.requireAllRead("Address", "Token", "WriteRequest");
         return attempts.write(call, seen -> {
             if (serviceId.isEmpty() && !checkId.isEmpty()) {
@@ -130,7 +133,10 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
         return seen.find(node, id).orElseThrow(() -> Refusal.unknown("service", id));
     }
 
-    /** As at an agent, maintenance outlasts a new registration, and an id that comes under another name leaves the old one. */
+    /**
+     * Registers a service. As with a Consul agent, maintenance mode survives re-registration, and reusing an id with another service name
+     * removes the old instance.
+     */
     private CompletableFuture<?> register(Call call, Seen seen, Registration given, Predicate<Definition> kept) {
         Catalog catalog = seen.catalog();
         String node = given.node().name();
@@ -152,7 +158,10 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
                 .thenCompose(done -> Attempts.each(renamed.stream(), old -> remove(call, old)));
     }
 
-    /** Hosts that share a node name overwrite each other's services, and every one of them is told 200. */
+    /**
+     * Logs a warning if a registration replaced an instance on another host. Hosts that share a Consul node name overwrite each other's
+     * services, and all of them receive status 200.
+     */
     private void warnOfOtherHost(Call call, Seen before, Registration given) {
         before.writable(before.catalog()
                         .withId(given.node().name(), given.service().id()))
@@ -167,7 +176,10 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
                         call.caller().address())));
     }
 
-    /** Of an instance that the caller may register: nobody else's word keeps his service out. */
+    /**
+     * Returns the maintenance reason of a Consul node, or an empty string. Considers only instances that the caller may register, so that
+     * other callers cannot put its service into maintenance.
+     */
     private static String maintenanceOf(String node, Seen seen) {
         return seen.catalog()
                 .ofNode(node)
@@ -193,7 +205,7 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
                         .toList()));
     }
 
-    /** Checks bring endpoints and a TTL with them, which only a registration can change. */
+    /** Writes a full registration. Check changes need one too, because they affect endpoints and the TTL, which an update cannot change. */
     private CompletableFuture<?> put(Call call, Seen seen, Registration registration) {
         Catalog catalog = seen.catalog();
         for (Definition check : registration.checks()) {
@@ -207,7 +219,7 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
         return replace(registrations, call.caller(), catalog, registration.toDraft(catalog.namespace(), false));
     }
 
-    /** Registers, unless the instance has changed since the catalog was seen. */
+    /** Registers an instance on condition that it has not changed since the catalog was read. */
     static CompletableFuture<?> replace(Registrations registrations, Caller caller, Catalog seen, InstanceDraft draft) {
         return registrations.replace(
                 caller,

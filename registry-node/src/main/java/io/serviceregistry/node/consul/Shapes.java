@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The JSON of Consul's answers. No array and no map is ever {@code null}. */
+/** Builds the JSON objects of Consul API responses. Arrays and maps are never {@code null}. */
 record Shapes(String datacenter) {
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -19,7 +19,7 @@ record Shapes(String datacenter) {
         return JSON.createObjectNode();
     }
 
-    /** A node has no life of its own here, and so no indexes. */
+    /** Returns the JSON of a Consul node. The registry does not store nodes separately, so their indexes are always 1. */
     ObjectNode node(Document.Node node) {
         ObjectNode json = object().put(
                         "ID",
@@ -27,7 +27,7 @@ record Shapes(String datacenter) {
                 .put("Node", node.name())
                 .put("Address", node.address())
                 .put("Datacenter", datacenter);
-        // Without wan, kiwi's client finds nothing.
+        // The kiwi Consul client finds no instances without a wan address.
         json.putObject("TaggedAddresses").put("lan", node.address()).put("wan", node.address());
         node.meta().forEach(json.putObject("Meta")::put);
         return json.put("CreateIndex", 1).put("ModifyIndex", 1);
@@ -37,7 +37,7 @@ record Shapes(String datacenter) {
         return indexed(definition(catalog, listing).put("Datacenter", datacenter), listing);
     }
 
-    /** As {@code catalog/register} takes it. */
+    /** Returns a service definition in the form that {@code catalog/register} accepts. */
     static ObjectNode definition(Catalog catalog, Listing listing) {
         Document.Service service = listing.document().service();
         Weights weights = catalog.weights(listing);
@@ -57,7 +57,7 @@ record Shapes(String datacenter) {
         return json;
     }
 
-    /** Of {@code catalog/service}: node and service in one. */
+    /** Returns an element of {@code catalog/service}, which combines the node and the service in one object. */
     ObjectNode row(Catalog catalog, Listing listing) {
         ObjectNode json = node(listing.document().node());
         json.set("NodeMeta", json.remove("Meta"));
@@ -67,7 +67,7 @@ record Shapes(String datacenter) {
         return indexed(json, listing);
     }
 
-    /** Of {@code health/service}. */
+    /** Returns an element of {@code health/service}. */
     ObjectNode health(Catalog catalog, Listing listing) {
         ObjectNode json = object();
         json.set("Node", node(listing.document().node()));
@@ -76,7 +76,7 @@ record Shapes(String datacenter) {
         return json;
     }
 
-    /** The maintenance of a node comes once, whichever of its instances bear it. */
+    /** Returns the JSON of the instances' checks. A node's maintenance check appears once, even if several of its instances have it. */
     static Stream<ObjectNode> checks(Stream<Listing> listings) {
         Set<String> away = new HashSet<>();
         return listings.flatMap(listing -> listing.checks().stream()

@@ -3,10 +3,11 @@ package io.serviceregistry.node.consul;
 import io.serviceregistry.node.service.CatalogReads;
 
 /**
- * What a query is about, which decides its {@code X-Consul-Index} and what ends its wait.
+ * The part of the catalog that a Consul query reads. It determines the query's {@code X-Consul-Index} and the changes that wake it.
  *
- * <p>The index follows from the state alone, so all nodes tell the same and it never goes back: the revision of a service's last change,
- * and for all else the revision of the state that answers. It is one more than that revision, as clients take 0 for an error.
+ * <p>The index depends only on the replicated state, so it is the same on all nodes and never decreases. It is based on the revision of the
+ * last change for a service, and on the current revision for everything else. It is that revision plus one, because clients treat 0 as an
+ * error.
  */
 record Topic(Kind kind, String name) {
     static final Topic NAMES = new Topic(Kind.NAMES, "");
@@ -26,16 +27,17 @@ record Topic(Kind kind, String name) {
     }
 
     /**
-     * Adds the founding id, so that a query with the index of another cluster does not block. Index 1 stands for the empty state,
-     * which is the same in every cluster.
+     * Converts an index to its {@code X-Consul-Index} value by adding the cluster's bootstrap id, so that a query with another cluster's
+     * index does not block. Index 1 is unchanged: it denotes the empty state, which is the same in every cluster.
      */
     static long toHeader(long index, Seen seen) {
         return index <= 1 ? index : index + seen.from().view().foundingId();
     }
 
     /**
-     * The inverse of {@link #toHeader}. A lower number stays as it is: a {@code ModifyIndex} keeps its meaning, and the index of an
-     * earlier cluster is far ahead of every revision, so its query returns immediately.
+     * Returns the index for a client's {@code index} parameter; the inverse of {@link #toHeader}. A value below this cluster's range is
+     * unchanged: a {@code ModifyIndex} keeps its meaning, and the index of an earlier cluster is far ahead of every revision, so its query
+     * returns immediately.
      */
     static long fromHeader(long header, Seen seen) {
         long index = header - seen.from().view().foundingId();
@@ -47,7 +49,7 @@ record Topic(Kind kind, String name) {
         return indexOf(own != 0 || kind == Kind.NOTHING ? own : catalog.revision());
     }
 
-    /** About how many instances a response lists. The list of names counts as a small service. */
+    /** Estimates the number of instances in a response. The list of service names counts as a small service. */
     int instances(Catalog catalog) {
         return switch (kind) {
             case SERVICE ->
@@ -60,7 +62,10 @@ record Topic(Kind kind, String name) {
         };
     }
 
-    /** Who was told this index or a higher one has the answer that he would get now. Never above {@link #index}. */
+    /**
+     * Returns an index since which the query's result has not changed, so a client with this or a higher index is up to date. Never greater
+     * than {@link #index}.
+     */
     long unchangedSince(Catalog catalog) {
         Catalog.Marks marks = catalog.marks();
         long rights = CatalogReads.rightsRevision(catalog.view());

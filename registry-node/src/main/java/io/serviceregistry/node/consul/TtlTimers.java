@@ -15,21 +15,23 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Expires the TTL checks that are not the lease of their instance. An instance has one lease, of at most a day, but a Consul service may
- * have several TTL checks of any length.
+ * Expires the Consul TTL checks that are not backed by their instance's lease. An instance has one lease of at most a day, but a Consul
+ * service may have several TTL checks of any length.
  *
- * <p>Each heartbeat of such a check increments a counter in the instance's {@link Document}. Every node that serves Consul's API times
- * how long it has seen the same count, and reports the check as critical on condition that the instance is unchanged. So a node that
- * lags or has restarted expires a check late, never early. Confined to the thread of the index.
+ * <p>Each heartbeat of such a check increments a counter in the instance's {@link Document}. Every node that serves the Consul API measures
+ * how long the counter has been unchanged, and marks the check critical on condition that the instance is unchanged. So a lagging or
+ * restarted node expires a check late, never early. Confined to the catalog's thread.
  */
 final class TtlTimers {
-    /** After an election an owner gets its TTL again, up to this, to find the new leader. */
+    /**
+     * After a leader election, a TTL check gets a grace period of its TTL, up to this limit, so that its client can reach the new leader.
+     */
     private static final long MAX_GRACE_MILLIS = 60_000;
 
-    /** The others are retried at the next tick. */
+    /** Maximum number of concurrent writes that expire checks. Further checks are expired at the next tick. */
     private static final int MAX_WRITES_AT_ONCE = 256;
 
-    /** When this node first saw each label; a heartbeat changes the label. */
+    /** The time at which this node first saw the current heartbeat count of each TTL check of an instance. */
     private record Timers(Listing listing, Map<Document.Label, Long> sinceNanos) {}
 
     private final Registrations registrations;
@@ -77,7 +79,7 @@ final class TtlTimers {
         return current;
     }
 
-    /** One check at a time, because each write changes the revision that the next one expects. */
+    /** Expires at most one overdue check of the instance, because each write changes the revision that the next one would expect. */
     private void expireOverdue(Timers instance, long nowNanos) {
         Listing listing = instance.listing();
         instance.sinceNanos().entrySet().stream()
@@ -95,7 +97,7 @@ final class TtlTimers {
                 && TimeUnit.NANOSECONDS.toMillis(nowNanos - leaderSinceNanos) > Math.min(ttlMillis, MAX_GRACE_MILLIS);
     }
 
-    /** A failure needs no handling: another node was faster, a heartbeat came, or the next tick retries. */
+    /** Marks a check as critical. Failures are ignored: another node was faster, a heartbeat arrived, or the next tick retries. */
     private void expire(Listing listing, Document.Label label) {
         if (writes.tryAcquire()) {
             var unused = completedFuture(listing)

@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The blocking queries of a node. They have no thread, and all that wait for the same are looked at as one. Thread-safe. */
+/**
+ * Tracks the Consul blocking queries that wait on this node. They use no threads, and queries with the same topic and index are checked
+ * together. Thread-safe.
+ */
 final class Waits {
     private record Wait(Topic topic, long index) {
         boolean isOver(Catalog catalog) {
@@ -31,9 +34,9 @@ final class Waits {
     }
 
     /**
-     * Returns a future that completes when the topic changes after the index. The caller completes or cancels it on a timeout.
+     * Returns a future that completes when the topic changes after the index. The caller must complete or cancel it on a timeout.
      *
-     * @param current returns the newest catalog, if the state is usable
+     * @param current returns the newest catalog, or empty if the node's state is unusable
      */
     CompletableFuture<Void> add(String caller, Topic topic, long index, Supplier<Optional<Catalog>> current) {
         Wait wait = new Wait(topic, index);
@@ -51,7 +54,7 @@ final class Waits {
             slots.remove(caller, woken);
             remove(wait, woken);
         });
-        // A change since the caller's read may have been handled before this query was added.
+        // A change after the caller's read may have been processed before this query was added.
         if (current.get().map(wait::isOver).orElse(true)) {
             woken.complete(null);
         }
@@ -68,7 +71,7 @@ final class Waits {
                 .forEach(this::end);
     }
 
-    /** Each asks the gate again, and is told there what has happened. */
+    /** Wakes all blocking queries. Each repeats admission control, which fails it if the node has stopped serving. */
     void wakeAll() {
         all().forEach(this::end);
     }

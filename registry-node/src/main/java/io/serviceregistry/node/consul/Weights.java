@@ -5,14 +5,18 @@ import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.service.Fitting;
 
 /**
- * Consul's usual weight is 1 and the registry's is 100, and one service may have instances of both. So Consul's count a hundredfold, and
- * are shown as they were given unless that would spoil the ratios within the service.
+ * The load-balancing weights of an instance in the Consul API. Consul's default weight is 1 and the registry's is 100, and a service may
+ * mix both. So Consul weights are stored multiplied by 100, and are returned as registered unless that would distort the ratios within the
+ * service.
  */
 public record Weights(int passing, int warning) {
     private static final int UNIT = InstanceSpec.DEFAULT_WEIGHT;
     private static final int MAX_OF_CONSUL = 65_535;
 
-    /** The weight of an instance in the registry's units; while a check warns, in the ratio that it gave Consul, and so perhaps 0. */
+    /**
+     * Returns the weight of an instance in registry units. While a check is in the warning state, the weight is scaled by the registered
+     * ratio of Consul's {@code Warning} to {@code Passing} weight, and may be 0.
+     */
     public static int inForce(InstanceSpec spec) {
         if (!spec.origin().door().equals(Document.DOOR)
                 || spec.checks().stream().noneMatch(check -> check.status() == CheckStatus.WARNING)) {
@@ -28,12 +32,12 @@ public record Weights(int passing, int warning) {
         return Fitting.weight(passing * UNIT);
     }
 
-    /** True when it lies between two of Consul's. */
+    /** Returns true if a registry weight is not a multiple of 100, and so has no exact Consul equivalent. */
     static boolean isFine(int weight) {
         return weight % UNIT != 0;
     }
 
-    /** {@code fine} is whether any weight of the service is. */
+    /** Returns the Consul weights of an instance. {@code fine} is true if any weight in its service is not a multiple of 100. */
     static Weights of(Listing listing, boolean fine) {
         Document.Service given = listing.document().service();
         int weight = listing.spec().weight();

@@ -1,7 +1,7 @@
 /**
- * The door for clients of Consul's HTTP API, and the bridge to a running Consul. A {@code Registration} turns Consul's words into an
- * instance and a {@code Listing} turns any instance back; the {@code Catalog} finds instances by Consul's names. Written from Consul's public
- * documentation, its answers and recordings of its clients.
+ * An implementation of Consul's HTTP API for service discovery, on top of the registry. The classes here route and handle requests;
+ * {@code model} maps Consul's data to and from instances, and {@code catalog} finds instances by Consul's names. Based on Consul's public
+ * documentation, its responses, and recorded requests of its clients.
  */
 @NullMarked
 package io.serviceregistry.node.consul;

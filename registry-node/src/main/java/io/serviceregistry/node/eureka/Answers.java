@@ -16,11 +16,11 @@ import io.serviceregistry.node.http.Problems;
 import io.serviceregistry.node.service.FeatureLevelTooLowException;
 import io.serviceregistry.node.service.InvalidFieldException;
 
-/** Answers as Eureka's clients take them: empty or JSON. */
+/** Builds the empty and JSON responses that Eureka clients expect. */
 final class Answers {
     private Answers() {}
 
-    /** The library would write the status into the body. */
+    /** Returns a response without a body. By default, Armeria would write the status text into the body. */
     static AggregatedHttpResponse empty(HttpStatus status) {
         return AggregatedHttpResponse.of(headers(status).build());
     }
@@ -34,7 +34,10 @@ final class Answers {
         return json(status, JsonNodeFactory.instance.objectNode().put("error", why));
     }
 
-    /** Whatever another attempt may cure is 503: clients then go to the next node, and Eureka servers send their batch again. */
+    /**
+     * Converts an exception to an error response. Transient failures get status 503, on which clients try the next node and Eureka servers
+     * resend their batch.
+     */
     static AggregatedHttpResponse failure(Throwable thrown) {
         Problem problem = Problems.of(inEurekaTerms(thrown), Failures.Kind.READ);
         boolean passing = problem.status().equals(HttpStatus.GATEWAY_TIMEOUT)
@@ -60,7 +63,9 @@ final class Answers {
         };
     }
 
-    /** Some clients send the password of their URL only when they are asked for it. */
+    /**
+     * Returns the headers for a status. A 401 gets a Basic challenge, because some clients send their URL's password only if challenged.
+     */
     private static ResponseHeadersBuilder headers(HttpStatus status) {
         ResponseHeadersBuilder headers = ResponseHeaders.builder(status);
         return status.equals(HttpStatus.UNAUTHORIZED)

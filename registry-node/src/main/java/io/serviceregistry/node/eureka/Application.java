@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The services that a caller may see under one application name, in one view. There are several if their names differ only in case.
+ * A Eureka application: the services with one name, ignoring case, that a caller may discover in one catalog view.
  *
- * @param versions of its services, in the order of the catalog
+ * @param versions the application's services with their revisions, in catalog order
  */
 record Application(String name, List<Version> versions, CatalogView view) {
-    /** A service, and the revision of its last change. */
+    /** A service and the revision of its last change. */
     record Version(ServiceKey service, long revision) {}
 
-    /** Returns the applications in the order of their names. */
+    /** Returns all applications that the caller may discover, sorted by name. */
     static List<Application> all(NamespaceView view) {
         CatalogView catalog = view.from().view();
         Map<String, Application> byName = new TreeMap<>();
@@ -32,7 +32,7 @@ record Application(String name, List<Version> versions, CatalogView view) {
         return List.copyOf(byName.values());
     }
 
-    /** Returns false during a hold, which decides the status of instances but is not part of the {@link #versions}. */
+    /** Returns false while a service is in self-preservation, which affects instance statuses without changing the {@link #versions}. */
     boolean isCacheable() {
         for (Version version : versions) {
             if (view.holds(version.service())) {
@@ -46,7 +46,7 @@ record Application(String name, List<Version> versions, CatalogView view) {
         return Listed.inOrder(versions.stream().flatMap(version -> view.instancesOf(version.service()).stream()));
     }
 
-    /** Returns the instance that {@link #instances} has under this id. */
+    /** Returns the instance with this id, choosing among duplicates as {@link #instances} does. */
     Optional<InstanceView> find(String id) {
         for (int i = versions.size() - 1; i >= 0; i--) {
             Optional<InstanceView> found =

@@ -17,19 +17,22 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** The calls that a Eureka server replicates in one request. Those about one instance take effect in their order, the others side by side. */
+/**
+ * Processes a batch of calls that a Eureka server replicates to the registry. Calls for the same instance id are applied in order; the
+ * others run concurrently.
+ */
 final class Batch {
-    /** Eureka sends 250 at most. */
+    /** Maximum number of calls in a replication batch. Eureka sends at most 250. */
     static final int MAX_CALLS = 1_000;
 
     private static final String LIST = "replicationList";
 
-    /** The sender acts on these only when the whole request gets them: it shows its password, or sends the batch again. */
+    /** Statuses that fail the whole batch, because only then does the Eureka server react by authenticating or resending. */
     private static final Set<HttpStatus> OF_THE_WHOLE = Set.of(HttpStatus.UNAUTHORIZED, HttpStatus.SERVICE_UNAVAILABLE);
 
     private Batch() {}
 
-    /** {@code instances} gives the lifecycle for an application and an id. */
+    /** Applies a replication batch. {@code instances} returns the write handler for an application name and an instance id. */
     static CompletableFuture<AggregatedHttpResponse> take(
             JsonNode body, BiFunction<String, String, Lifecycle> instances, long nowMillis) {
         JsonNode calls = body.path(LIST);

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** The body of a request, told by what it begins with: JSON or XML, plain or gzipped. */
+/** Parses a Eureka request body. Detects from its first bytes whether it is JSON or XML, and whether it is gzipped. */
 final class Bodies {
     private static final Pattern DECLARATION =
             Pattern.compile("\\s*<\\?xml\\s[^>]*?encoding\\s*=\\s*[\"']([A-Za-z][\\w.-]*)[\"']");
@@ -25,7 +25,7 @@ final class Bodies {
 
     private Bodies() {}
 
-    /** As JSON; throws {@link InvalidFieldException}. {@code maxBytes} holds for what is unpacked. */
+    /** Returns the body as a JSON tree, or throws {@link InvalidFieldException}. {@code maxBytes} limits the decompressed size. */
     static JsonNode read(AggregatedHttpRequest request, int maxBytes) {
         byte[] bytes = unpacked(request.content().array(), maxBytes);
         String text = BodyText.of(withDeclaredCharset(request.contentType(), bytes), bytes)
@@ -35,7 +35,7 @@ final class Bodies {
                 : RequestJson.read(AggregatedHttpRequest.of(request.headers(), HttpData.wrap(bytes)));
     }
 
-    /** The encoding of an XML declaration applies unless the content type names a charset (RFC 7303, 3.2). */
+    /** Returns the media type with the charset of the XML declaration, unless the content type has its own (RFC 7303, section 3.2). */
     private static @Nullable MediaType withDeclaredCharset(@Nullable MediaType type, byte[] body) {
         Matcher declared = DECLARATION.matcher(
                 new String(body, 0, Math.min(body.length, MAX_DECLARATION_BYTES), StandardCharsets.ISO_8859_1));
@@ -59,7 +59,7 @@ final class Bodies {
                 throw InvalidFieldException.noting("body", "more than that", rule);
             }
             return bytes;
-        } catch (IOException | StackOverflowError e) { // Java 17 recurses for each empty member of the file
+        } catch (IOException | StackOverflowError e) { // Java 17 recurses for each empty gzip member
             throw InvalidFieldException.noting("body", "cannot be unpacked", rule);
         }
     }

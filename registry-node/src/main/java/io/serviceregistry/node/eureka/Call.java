@@ -17,17 +17,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A request to this door.
+ * A request to the Eureka API.
  *
- * @param names those in its path, by what its route calls them
+ * @param names the path parameters, by their names in the route
  */
 record Call(Caller caller, RequestHeaders headers, Map<String, String> names, QueryParams query) {
-    /** Netflix' client waits eight seconds, and should hear before that it is to try another node. */
+    /** The request timeout. The Netflix client waits eight seconds, and should get an error before that so that it tries another node. */
     private static final Duration BUDGET = Duration.ofSeconds(5);
 
     private static final Pattern GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
 
-    /** {@code places} are the segments of the route. */
+    /** Parses a request. {@code places} are the segments of the route's path pattern. */
     static Call of(ServiceRequestContext ctx, List<String> places) {
         Caller caller = HttpCallers.ofGuest(ctx, null);
         StringTokenizer parts = new StringTokenizer(RawPath.of(ctx.path()), "/");
@@ -45,7 +45,7 @@ record Call(Caller caller, RequestHeaders headers, Map<String, String> names, Qu
                 GuestQuery.of(ctx));
     }
 
-    /** Empty when the route has none. */
+    /** Returns a path parameter, or an empty string if the route has none of that name. */
     String name(String place) {
         return names.getOrDefault(place, "");
     }

@@ -15,14 +15,14 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 
 /**
- * A text that is compressed by itself and ends on a whole byte, so that any row of them is one deflate stream (RFC 1951). Several
- * members in one gzip file would be simpler, but Java's reader may stop after any of them when it reads from a socket.
+ * A piece of text that is compressed independently and ends on a byte boundary, so that any sequence of chunks forms one deflate stream
+ * (RFC 1951). A multi-member gzip file would be simpler, but Java's reader may stop after any member when it reads from a socket.
  */
 final class Deflated {
     private static final byte[] GZIP_HEADER = {0x1F, (byte) 0x8B, 8, 0, 0, 0, 0, 0, 0, (byte) 0xFF};
     private static final byte[] EMPTY_LAST_BLOCK = {3, 0};
 
-    // Polynomials as CRC-32 has them: the highest bit is x^0.
+    // The CRC-32 polynomial. Polynomials in this class are bit-reversed: the highest bit is the coefficient of x^0.
     private static final int MODULUS = 0xEDB88320;
     private static final int ONE = 1 << 31;
     private static final int ONE_BYTE = ONE >>> Byte.SIZE;
@@ -31,7 +31,10 @@ final class Deflated {
     private final int plainBytes;
     private final int crc;
 
-    /** x^(8 plainBytes): the CRC of what stands before this text, times this, plus {@link #crc}, is the CRC of both. */
+    /**
+     * The factor x^(8 * uncompressed length) for combining CRCs: the CRC of the preceding data times this, plus {@link #crc}, is the CRC of
+     * the concatenation.
+     */
     private final int shift;
 
     Deflated(String text) {
@@ -48,7 +51,7 @@ final class Deflated {
         return blocks.length;
     }
 
-    /** The texts as one gzip file (RFC 1952). */
+    /** Concatenates the chunks into one gzip file (RFC 1952). */
     static byte[] gzip(List<Deflated> texts) {
         int bytes = GZIP_HEADER.length
                 + texts.stream().mapToInt(Deflated::bytes).sum()
@@ -67,7 +70,7 @@ final class Deflated {
         return file.array();
     }
 
-    /** The text as it was. */
+    /** Returns the uncompressed bytes. */
     byte[] plain() {
         byte[] plain = new byte[plainBytes];
         try (DataInputStream file =
@@ -75,7 +78,7 @@ final class Deflated {
             file.readFully(plain);
             return plain;
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // of bytes in memory
+            throw new UncheckedIOException(e); // unreachable: the bytes are in memory
         }
     }
 

@@ -12,9 +12,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** The routes of this door, and the threads behind them: one that encodes answers, and one for each peer, so that none waits for another. */
+/**
+ * Provides the routes of the Eureka-compatible API and owns its threads: one that encodes responses, and one per Eureka peer, so that a
+ * slow peer delays nothing else.
+ */
 public final class EurekaDoor implements Door {
-    /** Eureka's own batches wait as long. */
+    /** The interval between replication rounds, equal to Eureka's own batching delay. */
     private static final long TURN_MILLIS = 500;
 
     private final LocalSide local;
@@ -22,17 +25,17 @@ public final class EurekaDoor implements Door {
     private final ExecutorService lists;
     private final ScheduledExecutorService turns;
 
-    /** Starts no thread yet. */
+    /** Creates the server without starting any threads. */
     public EurekaDoor(List<ServerUrl> peers, LocalSide local, ThreadFactory threads) {
         this.local = local;
         this.links = peers.stream()
                 .map(url -> new PeerLink(new EurekaPeer(url), local))
                 .toList();
-        this.lists = Executors.newSingleThreadExecutor(threads); // one task for each distinct fetch
+        this.lists = Executors.newSingleThreadExecutor(threads); // queues one task per distinct fetch
         this.turns = Executors.newScheduledThreadPool(links.size(), threads);
     }
 
-    /** For an HTTP server; bodies are read on the executor. */
+    /** Returns the routes for an HTTP server. Request bodies are parsed on the given executor. */
     public HttpRoutes routes(Executor bodies) {
         return new EurekaRoutes(local, errand -> links.forEach(link -> link.tell(errand)), bodies, lists);
     }

@@ -7,13 +7,15 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * An instance as Eureka knows it.
+ * An instance in Eureka's data model.
  *
- * @param json as {@link InstanceReader} makes it; never changed
- * @param copy true while its process talks to a Eureka server, which replicates it here
+ * @param json the instance as normalized by {@link InstanceReader}; never modified
+ * @param copy true if the instance's client uses a real Eureka server, which replicates the instance to the registry
  */
 record EurekaInstance(ObjectNode json, boolean copy) {
-    /** A key of the metadata at Eureka servers, with the cluster's id: by it the registry knows what it has sent there itself. */
+    /**
+     * The metadata key that marks instances sent to Eureka servers with the cluster id, so that the registry recognizes its own records.
+     */
     private static final String SENDER = "registry.cluster";
 
     String app() {
@@ -32,7 +34,10 @@ record EurekaInstance(ObjectNode json, boolean copy) {
         return EurekaStatus.valueOf(json.path("overriddenStatus").asText());
     }
 
-    /** When its process last changed it, by that process's clock: of two records the later one holds. 0 when it does not say. */
+    /**
+     * Returns {@code lastDirtyTimestamp}, the time of the client's last change by its own clock, or 0 if unknown. Of two records, the one
+     * with the later timestamp wins.
+     */
     long dirtyMillis() {
         return json.path("lastDirtyTimestamp").asLong();
     }
@@ -49,12 +54,12 @@ record EurekaInstance(ObjectNode json, boolean copy) {
         return Duration.ofSeconds(lease("renewalIntervalInSecs"));
     }
 
-    /** The caller's to change. */
+    /** Returns a mutable copy of the metadata. */
     SortedMap<String, String> metadata() {
         return new Fields(json.path("metadata")).texts();
     }
 
-    /** As Spring's load balancer reads it. */
+    /** Returns the {@code weight} metadata entry, which Spring's load balancer reads. It is at least 1. */
     long weight() {
         return Math.max(1, json.path("metadata").path("weight").asInt(1));
     }
@@ -67,7 +72,7 @@ record EurekaInstance(ObjectNode json, boolean copy) {
         return adding(Map.of(SENDER, clusterId));
     }
 
-    /** As it is kept when a Eureka server has sent it. */
+    /** Returns this instance as it is stored if a Eureka server sent it: marked as a copy, and without the registry's sender mark. */
     EurekaInstance replicated() {
         Map<String, String> metadata = metadata();
         metadata.remove(SENDER);
@@ -92,7 +97,7 @@ record EurekaInstance(ObjectNode json, boolean copy) {
         return withMetadata(metadata);
     }
 
-    /** Netflix' client uses {@code HOST:PORT} if no VIP is configured. */
+    /** Returns a copy without VIPs of the form {@code HOST:PORT}, which the Netflix client uses if no VIP is configured. */
     EurekaInstance withoutDefaultVips() {
         return with(next -> Map.of("vipAddress", "port", "secureVipAddress", "securePort")
                 .forEach((vip, port) -> {
@@ -109,7 +114,7 @@ record EurekaInstance(ObjectNode json, boolean copy) {
         return with(next -> next.put("lastDirtyTimestamp", Long.toString(millis)));
     }
 
-    /** With the times that a server sets. Renewals leave them alone, or no answer could be given twice. */
+    /** Returns a copy with the server-assigned timestamps set. Renewals do not update them, so that responses remain cacheable. */
     EurekaInstance registeredAt(long millis) {
         return with(next -> next.put("lastUpdatedTimestamp", Long.toString(millis))
                 .withObjectProperty("leaseInfo")

@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Eureka's instances to the registry's and back. Status and metadata are the registry's own, so that every door can change them; the
- * rest is the document of the origin, with the metadata that the registry's rules do not take.
+ * Maps between Eureka instances and registry instances. Status and metadata map to the registry's own fields, so that every protocol can
+ * change them. All other fields, and metadata that violates the registry's rules, are stored in the origin document.
  */
 final class EurekaMapper {
     private static final String OF_A_CLIENT = "eureka";
@@ -40,7 +40,7 @@ final class EurekaMapper {
 
     private EurekaMapper() {}
 
-    /** What the registry's ids cannot have is percent-encoded. */
+    /** Returns the registry key of a Eureka instance. Characters that instance ids do not allow are percent-encoded. */
     static InstanceKey key(String namespace, String app, String id) {
         String visible = INVISIBLE
                 .matcher(id)
@@ -57,8 +57,9 @@ final class EurekaMapper {
     }
 
     /**
-     * A Eureka server keeps a renewed lease for twice its duration, and clients whose heartbeat interval equals the duration depend on
-     * that. It removes an expired instance at once. A duration above the registry's longest TTL means that the client sends no heartbeats.
+     * Converts a Eureka instance for registration. The TTL is twice the lease duration, because a Eureka server keeps a renewed lease that
+     * long, and clients whose heartbeat interval equals the duration depend on that. As in Eureka, an expired instance is removed at once.
+     * A duration above the registry's maximum TTL means that the client sends no heartbeats.
      */
     static InstanceDraft draft(InstanceKey key, EurekaInstance instance) {
         SortedMap<String, String> all = instance.metadata();
@@ -84,12 +85,15 @@ final class EurekaMapper {
                         instance.withMetadata(rest).json().toString()));
     }
 
-    /** The default of one is the default of the other. */
+    /** Returns the weight in registry units. Eureka's default weight of 1 maps to the registry's default weight. */
     static long weight(EurekaInstance instance) {
         return Fitting.weight(instance.weight() * InstanceSpec.DEFAULT_WEIGHT);
     }
 
-    /** What an instance says of itself; one of another door must have an endpoint. */
+    /**
+     * Converts a registry instance to Eureka's form, without applying the registry's status overrides or lease expiry. An instance
+     * registered through another protocol must have an endpoint.
+     */
     static EurekaInstance instance(Instance instance) {
         if (!isOfEureka(instance)) {
             return ofAnotherDoor(instance);
@@ -102,8 +106,8 @@ final class EurekaMapper {
     }
 
     /**
-     * Checks the usual heartbeat without parsing the document, whose last field is the timestamp. Returns true if the instance is UP and
-     * the heartbeat has the stored timestamp or none (0). False is inconclusive.
+     * Returns true if the instance is UP and the heartbeat has the stored timestamp or none (0); false is inconclusive. This fast path for
+     * heartbeats avoids parsing the origin document, whose last field is the timestamp.
      */
     static boolean isUpToDate(Instance instance, long dirtyMillis) {
         InstanceSpec spec = instance.spec();
@@ -120,7 +124,10 @@ final class EurekaMapper {
         }
     }
 
-    /** First what Eureka's callers dial: the host name, at the secure port if there is one. */
+    /**
+     * Returns the endpoints of an instance. The first is the one that Eureka clients connect to: the host name, with the secure port if it
+     * is enabled.
+     */
     private static List<Endpoint> endpoints(JsonNode json) {
         List<Endpoint> endpoints = new ArrayList<>(endpointsAt(json, "hostName"));
         endpointsAt(json, "ipAddr").stream()
@@ -137,7 +144,7 @@ final class EurekaMapper {
                 .toList();
     }
 
-    /** None for port 0, with which Spring registers before it knows its random one. */
+    /** Returns the endpoint for a port, if it is enabled and valid. Spring registers with port 0 before its random port is assigned. */
     private static Stream<Endpoint> endpoint(String scheme, String host, JsonNode port) {
         String uri =
                 scheme + "://" + new EndpointUri(scheme, host, port.path("$").asInt()).hostAndPort();
@@ -146,7 +153,10 @@ final class EurekaMapper {
                 : Stream.empty();
     }
 
-    /** The revision stands for the time of the last change: it is the same on every node, and grows. */
+    /**
+     * Converts an instance that was registered through another protocol. Its revision serves as {@code lastDirtyTimestamp}, because it is
+     * the same on every node and increases with each change.
+     */
     private static EurekaInstance ofAnotherDoor(Instance instance) {
         InstanceSpec spec = instance.spec();
         String service = spec.key().service().service();

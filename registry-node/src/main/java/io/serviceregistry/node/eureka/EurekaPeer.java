@@ -21,18 +21,21 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** A Eureka server, called as its peers call it. Blocks. By the JDK's older client, as the newer takes no host with an underscore. */
+/**
+ * A blocking client that calls a real Eureka server as a replication peer. Uses {@code HttpURLConnection}, because {@code java.net.http}
+ * rejects host names with an underscore.
+ */
 record EurekaPeer(ServerUrl url) {
-    /** A server hands on nothing that comes with this header. */
+    /** The header that marks a request as replication. A Eureka server does not replicate such a request further. */
     static final String REPLICATION = "x-netflix-discovery-replication";
 
     private static final int CONNECT_MILLIS = 2_000;
     private static final int READ_MILLIS = 10_000;
 
-    /** Some 250,000 instances, which are read one by one. */
+    /** Maximum size of a Eureka server's full list: about 250,000 instances, which are parsed one at a time. */
     private static final long MAX_LIST_BYTES = 256 << 20;
 
-    /** The answer to a batch may have an instance for each call. */
+    /** Maximum size of the response to a replication batch, which may contain an instance for each call. */
     private static final int MAX_ANSWER_BYTES = 8 << 20;
 
     private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
@@ -41,7 +44,7 @@ record EurekaPeer(ServerUrl url) {
                     .build())
             .build());
 
-    /** One call of a batch. */
+    /** Returns the JSON of one call in a replication batch. */
     static ObjectNode call(String action, EurekaInstance instance) {
         ObjectNode call = JSON.createObjectNode()
                 .put("action", action)
@@ -52,7 +55,10 @@ record EurekaPeer(ServerUrl url) {
         return action.equals("Register") ? call.set("instanceInfo", instance.json()) : call;
     }
 
-    /** Sends a batch, and answers with the status of each call. One that is refused for its content is halved until the culprit is alone. */
+    /**
+     * Sends a replication batch and returns the HTTP status of each call. A batch that is rejected as invalid or too large is bisected
+     * until the offending call is isolated.
+     */
     List<Integer> send(List<ObjectNode> calls) throws IOException {
         ObjectNode batch = JSON.createObjectNode();
         batch.putArray("replicationList").addAll(calls);
@@ -83,7 +89,7 @@ record EurekaPeer(ServerUrl url) {
         return statuses;
     }
 
-    /** Tells of each instance that the server lists. */
+    /** Fetches the server's full list and passes each instance to the consumer. */
     void fetch(Consumer<JsonNode> instances) throws IOException {
         try (InputStream answer = answer(open("/apps/"));
                 JsonParser json = JSON.createParser(answer)) {
@@ -102,7 +108,7 @@ record EurekaPeer(ServerUrl url) {
                 (HttpURLConnection) URI.create(url + path).toURL().openConnection();
         connection.setConnectTimeout(CONNECT_MILLIS);
         connection.setReadTimeout(READ_MILLIS);
-        connection.setInstanceFollowRedirects(false); // the password is for this server alone
+        connection.setInstanceFollowRedirects(false); // the password must not reach another server
         connection.setRequestProperty("Accept", Format.JSON.contentType());
         connection.setRequestProperty("Accept-Encoding", "gzip");
         connection.setRequestProperty(REPLICATION, "true");

@@ -28,14 +28,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Eureka's REST operations. Reads are answered from what this node has, so they go on without a majority. A node that has not caught up
- * answers 503: clients would believe an empty list at once.
+ * Routes Eureka's REST operations. Reads are served from this node's local state, so they work without a quorum. A node that has not caught
+ * up returns 503, because clients would accept an empty list as the truth.
  */
 final class EurekaRoutes implements HttpRoutes {
     private static final List<String> BASES = List.of("/eureka", "/eureka/v2", "/v2");
     private static final String INSTANCE = "/apps/:app/:id";
 
-    /** Of the heap, for the caches from which responses are assembled. */
+    /** The caches from which responses are assembled may use the heap size divided by this. */
     private static final int SHARE_OF_ANSWERS = 12;
 
     private final String namespace;
@@ -46,7 +46,7 @@ final class EurekaRoutes implements HttpRoutes {
     private final Fetches fetches;
     private final HeartbeatBatches heartbeats;
 
-    /** Bodies are read on {@code bodies}; answers are encoded on {@code lists}, a thread that nothing else needs. */
+    /** Creates the routes. Request bodies are parsed on {@code bodies}, and responses are encoded on {@code lists}, a dedicated thread. */
     EurekaRoutes(LocalSide local, Consumer<Listed> errands, Executor bodies, Executor lists) {
         this.namespace = local.namespace();
         this.useCases = local.useCases();
@@ -101,7 +101,9 @@ final class EurekaRoutes implements HttpRoutes {
                 .thenApply(done -> Answers.empty(HttpStatus.NO_CONTENT));
     }
 
-    /** Never with a body: Netflix' client reads any as an instance, fails, and does not look at the status. */
+    /**
+     * Handles a heartbeat. The response never has a body: the Netflix client would parse it as an instance, fail, and ignore the status.
+     */
     private CompletableFuture<HttpResponse> heartbeat(ServiceRequestContext ctx, Call call) {
         return completedFuture(instance(call))
                 .thenCompose(instance -> instance.heartbeat(call.dirtyMillis(), pacing(ctx, instance)))
@@ -109,7 +111,10 @@ final class EurekaRoutes implements HttpRoutes {
                 .thenApply(status -> Answers.empty(status).toHttpResponse());
     }
 
-    /** A Eureka server has a short timeout for its peers. */
+    /**
+     * Returns the batching policy for a heartbeat. Heartbeats from a Eureka server are not delayed, because its replication timeout is
+     * short; neither are back-to-back requests on one connection.
+     */
     private HeartbeatBatches.Pacing pacing(ServiceRequestContext ctx, Lifecycle instance) {
         if (instance.ofPeer() || BackToBack.track(ctx, clock)) {
             return HeartbeatBatches.Pacing.IMMEDIATE;
@@ -171,7 +176,7 @@ final class EurekaRoutes implements HttpRoutes {
                 (ctx, call) -> completedFuture(withBody(ctx, body -> write.apply(call, body))));
     }
 
-    /** A body that is too large, or ends too early, is the server's to answer. */
+    /** Reads the request body and passes it to {@code write}. The HTTP server itself responds if the body is too large or truncated. */
     private HttpResponse withBody(
             ServiceRequestContext ctx, Function<JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
         CompletableFuture<AggregatedHttpResponse> answer = ctx.request()
@@ -183,7 +188,10 @@ final class EurekaRoutes implements HttpRoutes {
         return HttpResponse.of(answer.thenApply(AggregatedHttpResponse::toHttpResponse));
     }
 
-    /** The id of an instance of Consul is {@code NODE/ID}, and scripts paste it as lists show it. */
+    /**
+     * Returns the path under each base path, also with an id of two segments. Instances registered through the Consul API have ids of the
+     * form {@code NODE/ID}, which scripts copy into paths unencoded.
+     */
     private static List<String> spellings(String path) {
         return BASES.stream()
                 .flatMap(base -> Stream.of(base + path, base + path.replace(":id", ":node/:id")))

@@ -7,12 +7,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The statuses that clients know; any other costs Spring a whole fetch. In alphabetical order, which is that of the hash. */
+/**
+ * The instance statuses that Eureka clients support; any other value makes Spring discard a whole fetch. Declared in alphabetical order,
+ * which {@code apps__hashcode} requires.
+ */
 enum EurekaStatus {
     DOWN(Status.DOWN),
     OUT_OF_SERVICE(Status.OUT_OF_SERVICE),
     STARTING(Status.STARTING),
-    /** As an override: none. */
+    /** As an overridden status, means that there is no override. */
     UNKNOWN(Status.DOWN),
     UP(Status.UP);
 
@@ -28,7 +31,7 @@ enum EurekaStatus {
                 .findAny();
     }
 
-    /** Of a field that must name one. */
+    /** Parses a required status field, or throws {@link InvalidFieldException}. */
     static EurekaStatus read(String field, String text) {
         return find(text).orElseThrow(() -> new InvalidFieldException(field, text, "one of " + List.of(values())));
     }
@@ -46,7 +49,10 @@ enum EurekaStatus {
         return reported;
     }
 
-    /** True for the two between which an override chooses; an instance that reports another one is believed. */
+    /**
+     * Returns true for UP and OUT_OF_SERVICE, the statuses that an override replaces. Any other status that an instance reports takes
+     * precedence over an override.
+     */
     boolean isRunning() {
         return this == UP || this == OUT_OF_SERVICE;
     }

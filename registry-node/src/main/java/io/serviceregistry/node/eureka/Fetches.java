@@ -24,14 +24,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Makes each answer once for all who ask the same and may see the same, on a thread of its own. An answer is never older than the view
- * of its reader; readers that wait together get that of the newest view among them. Thread-safe, never blocks.
+ * Serves Eureka's reads. Builds each response once, on a dedicated thread, for all callers with the same query and permissions. A response
+ * is never older than the caller's view; callers that wait together get the response for the newest of their views. Thread-safe and
+ * non-blocking.
  */
 final class Fetches {
-    /** Netflix' client waits eight seconds, and should hear before that it is to try another node. */
+    /**
+     * Maximum time to build a response. The Netflix client waits eight seconds, and should get an error before that so that it tries
+     * another node.
+     */
     static final Duration MAX_WAIT = Duration.ofSeconds(7);
 
-    // Estimates for one instance.
+    // Estimated response size per instance in bytes, uncompressed and gzipped.
     private static final int PLAIN_BYTES = 1 << 10;
     private static final int GZIP_BYTES = 128;
 
@@ -42,7 +46,7 @@ final class Fetches {
     private final Vips vips;
     private final Summaries summaries;
 
-    /** {@code maxBytes} bounds the caches from which responses are assembled. */
+    /** Creates the handler. {@code maxBytes} limits the caches from which responses are assembled. */
     Fetches(Executor thread, int maxBytes) {
         this.responses = new SharedResponses(thread);
         this.encoder = new ListEncoder(maxBytes / 4 * 3);
@@ -88,7 +92,8 @@ final class Fetches {
     private SharedResponses.Content content(Key key, NamespaceView view) {
         Question question = key.question();
         Question.Found found = question.find(view, vips, summaries);
-        view.from().requireKnown(() -> !found.hash().isEmpty()); // a client would drop the instances that it knows
+        // on a wrongly empty list, a client would drop its cached instances
+        view.from().requireKnown(() -> !found.hash().isEmpty());
         long version = question.version(found.revision(), view.from().state().timeMillis());
         List<Deflated> parts = encoder.encode(question.kind(), found, key.format());
         if (parts.isEmpty()) {

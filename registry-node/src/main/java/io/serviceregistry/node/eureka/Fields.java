@@ -6,7 +6,7 @@ import io.serviceregistry.node.service.InvalidFieldException;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** An object as clients and people write it: numbers may be texts, and null, blank and absent are the same. */
+/** Reads a JSON object of a Eureka request leniently: numbers may be strings, and null, blank and absent values are equivalent. */
 record Fields(JsonNode json) {
     Fields object(String name) {
         JsonNode value = json.path(name);
@@ -35,7 +35,7 @@ record Fields(JsonNode json) {
         return (int) whole(name, text(name, Integer.toString(otherwise)), Integer.SIZE);
     }
 
-    /** 0 when it is absent. */
+    /** Returns a timestamp field in milliseconds, or 0 if it is absent. */
     long millis(String name) {
         return millis(name, text(name));
     }
@@ -52,7 +52,7 @@ record Fields(JsonNode json) {
         return Boolean.parseBoolean(text);
     }
 
-    /** All fields as they were written. */
+    /** Returns all fields as strings, without trimming them. */
     SortedMap<String, String> texts() {
         SortedMap<String, String> texts = new TreeMap<>();
         json.fieldNames().forEachRemaining(name -> texts.put(name, verbatim(name)));

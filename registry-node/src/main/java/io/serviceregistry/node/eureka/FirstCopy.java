@@ -19,14 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers what a Eureka server has and the registry lacks; the server itself would send each only after its next heartbeat. Its list
- * may be half a minute old, so it replaces nothing, and brings nothing back that was removed lately. Blocks; used once.
+ * Imports the instances that a Eureka server has and the registry lacks; the server itself would replicate each only after its next
+ * heartbeat. The server's list may be 30 seconds old, so the import neither replaces instances nor restores recently removed ones. Blocking
+ * and single-use.
  */
 final class FirstCopy {
     private static final Logger LOG = LoggerFactory.getLogger(FirstCopy.class);
     private static final int AT_A_TIME = 250;
 
-    /** For the age of the list, and for clocks that differ. */
+    /** Tolerance in the lease expiry test for the age of the server's list and for clock skew. */
     private static final long SLACK_MILLIS = 60_000;
 
     private final LocalSide local;
@@ -44,7 +45,7 @@ final class FirstCopy {
     private void take(JsonNode json) {
         try {
             EurekaInstance instance = InstanceReader.read(json);
-            // A server in self-preservation lists the dead.
+            // A Eureka server in self-preservation also lists instances whose leases have expired.
             boolean alive = local.clock().wallMillis() - instance.renewedMillis()
                     < instance.ttl().toMillis() + SLACK_MILLIS;
             if (alive && !instance.wasSentBy(local.clusterId())) {
@@ -77,7 +78,7 @@ final class FirstCopy {
         LocalSide.result(CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new)));
     }
 
-    /** One that the registry rejects, as for a full service, does not keep the others out. */
+    /** Skips an instance that the registry rejects, for example because its service is full, so that the others are still imported. */
     private static CompletableFuture<HttpStatus> passOver(EurekaInstance instance, Throwable failure) {
         if (!(Failures.cause(failure) instanceof RejectedException rejected)) {
             return failedFuture(failure);

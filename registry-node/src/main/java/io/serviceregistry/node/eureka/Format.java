@@ -4,12 +4,15 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
 import java.util.Locale;
 
-/** The two forms of answers, as the texts between which instances stand. Names of applications and hashes need no escapes. */
+/**
+ * The JSON and XML formats of Eureka responses, as the text fragments that surround the encoded instances. Application names and hash codes
+ * need no escaping.
+ */
 enum Format {
     JSON,
     XML;
 
-    /** XML unless JSON is named: Prometheus names nothing. */
+    /** Returns JSON if the {@code Accept} header mentions it, and otherwise XML, because Prometheus expects XML without requesting it. */
     static Format accepted(RequestHeaders headers) {
         String accepted = String.join(",", headers.getAll(HttpHeaderNames.ACCEPT));
         return accepted.toLowerCase(Locale.ROOT).contains("json") ? JSON : XML;
@@ -31,7 +34,7 @@ enum Format {
         return either("]}}", "</applications>");
     }
 
-    /** Before an application or instance that is the whole answer. */
+    /** Returns the prefix of a response that consists of a single application or instance. */
     String openSingle(String what) {
         return either("{\"" + what + "\":", "");
     }
@@ -40,7 +43,10 @@ enum Format {
         return either("}", "");
     }
 
-    /** What leads to an instance of an application from one of the previous, which is empty at the beginning. */
+    /**
+     * Returns the text that precedes an instance of {@code app}. {@code previous} is the application of the preceding instance, or empty
+     * for the first one.
+     */
     String between(String previous, String app) {
         String comma = either(",", "");
         if (app.equals(previous)) {

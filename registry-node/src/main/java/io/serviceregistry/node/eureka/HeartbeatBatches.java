@@ -13,28 +13,32 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Delays concurrent heartbeats, so that a fleet costs each node two log entries a second and not one for every renewal tick. A heartbeat
- * is still acknowledged only after its commit. Eureka's clients send heartbeats from a background thread, by default every 30 seconds.
+ * Batches concurrent Eureka heartbeats, so that each node writes two log entries per second and not one per renewal tick. A heartbeat is
+ * still acknowledged only after its commit. Eureka clients send heartbeats from a background thread, by default every 30 seconds, so the
+ * delay is harmless.
  *
- * <p>A heartbeat is not delayed if it is the only one in progress, or if its lease could expire soon. Thread-safe, never blocks.
+ * <p>A heartbeat is not delayed if it is the only one in progress, or if its lease could expire soon. Thread-safe and non-blocking.
  */
 final class HeartbeatBatches {
     static final Duration WINDOW = Duration.ofMillis(500);
 
-    /** Only a lease with at least this much time left can wait. It covers many retries at other nodes. */
+    /** Minimum remaining lease time for a heartbeat to be delayed. It leaves time for many retries on other nodes. */
     static final Duration MIN_REMAINING = Duration.ofSeconds(30);
 
-    /** Bounds the memory of waiting requests. At this size, the log entry is a small part of their cost. */
+    /**
+     * Maximum number of heartbeats in a batch. Bounds the memory of waiting requests; at this size, the log entry is a small part of their
+     * cost.
+     */
     static final int MAX_BATCH = 256;
 
-    /** Starts the renewal of an instance's lease, at once or later. */
+    /** Decides whether the renewal of an instance's lease starts immediately or with a later batch. */
     interface Pacing {
         Pacing IMMEDIATE = (instance, renewal) -> renewal.get();
 
         CompletableFuture<HttpStatus> renew(Instance instance, Supplier<CompletableFuture<HttpStatus>> renewal);
     }
 
-    /** The renewal starts when {@code due} completes. */
+    /** A heartbeat in progress, whose lease renewal starts when {@code due} completes. */
     private record Heartbeat(CompletableFuture<Void> due, CompletableFuture<HttpStatus> result) {}
 
     private final Supplier<ReadView> now;
@@ -42,19 +46,19 @@ final class HeartbeatBatches {
     private CompletableFuture<Void> batch = CompletableFuture.completedFuture(null);
     private int batchSize;
 
-    /** {@code now} returns this node's view. */
+    /** Creates a batcher. {@code now} supplies this node's current view. */
     HeartbeatBatches(Supplier<ReadView> now) {
         this.now = now;
     }
 
-    /** Returns the pacing for one heartbeat. {@code afterWindow} runs a task when the {@link #WINDOW} has passed. */
+    /** Returns the batching policy for one heartbeat. {@code afterWindow} must run a task after the {@link #WINDOW} has elapsed. */
     Pacing pacing(InstanceKey key, Executor afterWindow) {
         return (instance, renewal) -> canWait(instance) ? add(key, afterWindow, renewal) : renewal.get();
     }
 
     /**
-     * Starts a waiting heartbeat of the instance, and completes when it has finished. A cancel must not overtake it: the heartbeat would
-     * get 404, and the client would register again while it shuts down.
+     * Starts the instance's delayed heartbeat, if any, and completes when it has finished. A cancellation must not overtake it: the
+     * heartbeat would get 404, and the client would re-register while it shuts down.
      */
     CompletableFuture<Void> flush(InstanceKey key) {
         Heartbeat heartbeat;

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Makes an {@link EurekaInstance} of what a caller wrote. Lenient in, strict out: clients drop a whole fetch for one field that they do
- * not know or cannot read, so only known fields are kept, each in its one form. The defaults are those of a Eureka server.
+ * Parses and normalizes an {@link EurekaInstance}. Input is read leniently, but only known fields are kept, each in canonical form, because
+ * clients discard a whole fetch if one field is unknown or unreadable. The defaults match those of a Eureka server.
  */
 final class InstanceReader {
     private static final List<String> TEXTS = List.of(
@@ -27,7 +27,7 @@ final class InstanceReader {
     private static final List<String> PORT_FIELDS = List.of("$", "@enabled", "port", "enabled");
     private static final int MAX_PORT = 65_535;
 
-    /** Spring registers this if its web server is disabled. */
+    /** The port that Spring registers if its web server is disabled. */
     private static final int NO_PORT = -1;
 
     private static final String AMAZON = "Amazon";
@@ -35,7 +35,7 @@ final class InstanceReader {
 
     private InstanceReader() {}
 
-    /** Of an instance, with or without {@code {"instance": ...}} around it; throws {@link InvalidFieldException}. */
+    /** Parses an instance, with or without the {@code {"instance": ...}} wrapper. Throws {@link InvalidFieldException} if it is invalid. */
     static EurekaInstance read(JsonNode body) {
         Fields given = new Fields(body.has("instance") ? body.path("instance") : body);
         String host = given.required("hostName");
@@ -62,7 +62,10 @@ final class InstanceReader {
         return new EurekaInstance(json, false);
     }
 
-    /** Without {@code @class}, which names a type to Java's clients, and without the empty key, which XML cannot say. */
+    /**
+     * Returns metadata as JSON, without {@code @class}, which Java clients read as a type name, and without the empty key, which XML cannot
+     * represent.
+     */
     static ObjectNode metadata(Map<String, String> entries) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         entries.forEach(json::put);
@@ -73,7 +76,9 @@ final class InstanceReader {
         return EurekaStatus.find(text).orElse(EurekaStatus.UNKNOWN).name();
     }
 
-    /** A path cannot contain a control character, so such an instance could never be renewed or cancelled. */
+    /**
+     * Rejects an instance id with control characters. A URL path cannot contain them, so the instance could never be renewed or cancelled.
+     */
     private static String id(String id) {
         if (id.chars().anyMatch(Character::isISOControl)) {
             throw new InvalidFieldException("instanceId", id, "no control characters");
@@ -81,7 +86,10 @@ final class InstanceReader {
         return id;
     }
 
-    /** Accepts a number, Eureka's {@code $} and {@code @enabled}, or the names of the Java fields, {@code port} and {@code enabled}. */
+    /**
+     * Parses a port given as a number, as Eureka's {@code $} and {@code @enabled}, or with the Java field names {@code port} and
+     * {@code enabled}.
+     */
     private static ObjectNode port(Fields instance, String name, int defaultNumber, boolean defaultEnabled) {
         Fields port = new Fields(instance.json().path(name));
         boolean hasNumber = !port.text("$", port.text("port")).isEmpty();

@@ -5,7 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The values that were used last, as many as fit into a size: bytes, or 1 for each. Thread-safe. */
+/**
+ * A least-recently-used cache that is bounded by the total size of its values. The caller chooses the unit: bytes, or 1 per entry.
+ * Thread-safe.
+ */
 final class Kept<K, V> {
     private record Sized<V>(V value, long size) {}
 

@@ -18,15 +18,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one caller does to one instance, by Eureka's rules. Never blocks; throws as the use cases do.
+ * Applies one caller's writes to one instance according to Eureka's rules. Non-blocking; throws the exceptions of the API operations.
  *
- * <p>An instance belongs to the side that its process talks to: a registration or heartbeat from a peer makes it a copy, and one from
- * a client makes it the registry's own. A peer cancels only copies, and replaces nothing of another door that is alive.
+ * <p>An instance is owned by the side that its client uses: a registration or heartbeat from a Eureka peer makes it a copy, and one from a
+ * client makes it the registry's own. A peer can cancel only copies, and cannot replace an unexpired instance of another protocol.
  *
- * @param ofPeer true when a Eureka server replicates the call
+ * @param ofPeer true if the request is replicated by a Eureka server
  */
 record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
-    /** A VIP that the caller may not use fails the registration, unless it is only the default that the client library has filled in. */
+    /**
+     * Registers an instance. Fails if the caller lacks the permission for a VIP, unless the VIP is the client library's default, which is
+     * then dropped.
+     */
     CompletableFuture<HttpStatus> register(EurekaInstance given, long nowMillis) {
         return registerWithVips(given, nowMillis).exceptionallyCompose(failure -> {
             EurekaInstance without = given.withoutDefaultVips();
@@ -43,7 +46,7 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
             if (ofPeer && peers.isCancelled(stored.key(), given.dirtyMillis())) {
                 return completedFuture(OK);
             }
-            if (ofPeer && peers.isEcho(stored.key(), given)) { // an operator has changed its metadata at the peer
+            if (ofPeer && peers.isEcho(stored.key(), given)) { // an operator changed its metadata on the Eureka server
                 return found.map(view -> edit(view, kept -> kept.adding(fresh.metadata())))
                         .orElse(completedFuture(OK));
             }
@@ -67,13 +70,16 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
                 fresh.dirtyAt(dirtyMillis),
                 kept.override() == UNKNOWN ? fresh.override() : kept.override(),
                 kept.status());
-        // The same registration again, as by way of another node.
+        // An equal timestamp means a repeated registration, for example through another node.
         return dirtyMillis == kept.dirtyMillis()
                 ? next.registeredAt(kept.renewedMillis()).asCopy(ofPeer && kept.copy())
                 : next;
     }
 
-    /** Who says that it does not run is believed; else the override holds, else the status that it had. */
+    /**
+     * Applies Eureka's status rules. A reported status other than UP or OUT_OF_SERVICE wins; otherwise the override applies; otherwise a
+     * client's registration keeps a previous status of UP or OUT_OF_SERVICE.
+     */
     private EurekaInstance overridden(EurekaInstance instance, EurekaStatus override, EurekaStatus former) {
         EurekaStatus status = instance.status();
         if (status.isRunning() && override != UNKNOWN) {
@@ -84,7 +90,10 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
         return instance.withStatus(status, override);
     }
 
-    /** 404 asks for a registration; 409 tells a peer that the record here is newer. {@code dirtyMillis} may be 0. */
+    /**
+     * Renews the instance's lease. Returns 404 to request a new registration, or 409 to a peer whose record is older than the registry's.
+     * {@code dirtyMillis} is 0 if unknown.
+     */
     CompletableFuture<HttpStatus> heartbeat(long dirtyMillis, HeartbeatBatches.Pacing pacing) {
         return stored.renewOrDecide(
                         there -> EurekaMapper.isOfEureka(there)
@@ -130,11 +139,14 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
                         : ifThere(view -> stored.deregister(view.instance()).thenApply(done -> forwarded(view, true))));
     }
 
-    /** A cancel of what is no copy comes from the process that had the id before. The peer has lost the new one by it. */
+    /**
+     * Handles a cancellation that a Eureka server replicates. If the instance is not a copy, the cancellation came from a previous process
+     * with the same id, and removed the current instance from the server, so the instance is sent there again.
+     */
     private CompletableFuture<HttpStatus> cancelForPeer(@Nullable InstanceView view, long dirtyMillis) {
         if (view == null) {
             peers.cancelled(stored.key(), dirtyMillis);
-            return completedFuture(OK); // another node was quicker; the server would warn of a 404
+            return completedFuture(OK); // another node removed it first; Eureka would log a warning for a 404
         }
         if (!EurekaMapper.isCopy(view.instance())) {
             peers.tell(view, false);
@@ -149,8 +161,8 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
     }
 
     /**
-     * Eureka's override is part of the instance: its owner sets it, it may raise the status, and it ends with the registration. An
-     * instance of another door gets an operator's override.
+     * Sets an overridden status. In Eureka, the override is part of the instance: the registrant may set it, it may force the status UP,
+     * and it ends with the registration. An instance of another protocol gets the registry's status override instead.
      */
     CompletableFuture<HttpStatus> override(EurekaStatus status) {
         return stored.decide(ifThere(view -> {
@@ -163,7 +175,10 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
         }));
     }
 
-    /** With UNKNOWN the next heartbeat is refused, and the instance says anew how it is. */
+    /**
+     * Removes the overridden status. If {@code status} is UNKNOWN, the next heartbeat gets 404, so the client re-registers with its real
+     * status.
+     */
     CompletableFuture<HttpStatus> clearOverride(EurekaStatus status) {
         return stored.decide(ifThere(stored::clearOverride))
                 .thenCompose(cleared -> edit(kept ->
@@ -176,7 +191,7 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
                 : stored.addMetadata(view.instance(), entries)));
     }
 
-    /** Leaves an instance of another door as it is. */
+    /** Applies a change to the stored Eureka instance. Does nothing for an instance of another protocol. */
     private CompletableFuture<HttpStatus> edit(UnaryOperator<EurekaInstance> change) {
         return stored.decide(ifThere(view -> edit(view, change)));
     }
@@ -189,7 +204,7 @@ record Lifecycle(StoredInstance stored, boolean ofPeer, PeerTalk peers) {
         return stored.save(there, change.apply(EurekaMapper.instance(there))).thenApply(done -> forwarded(view, false));
     }
 
-    /** What a client has done to a copy is news to its server. */
+    /** Forwards a client's change of a replicated instance to the Eureka servers, and returns 200. */
     private HttpStatus forwarded(InstanceView view, boolean deleted) {
         if (!ofPeer && EurekaMapper.isCopy(view.instance())) {
             peers.tell(view, deleted);

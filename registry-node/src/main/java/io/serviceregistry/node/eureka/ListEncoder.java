@@ -6,28 +6,29 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Encodes answers in runs of instances, and keeps the runs. A run ends where the name of an instance says so, whatever stands before it.
- * So a change costs one run, and lists that have most in common share most runs: full and delta, or those of callers with different rights.
+ * Encodes Eureka's instance lists in compressed chunks, and caches the chunks. Chunk boundaries are content-defined: they depend on the
+ * hash of an instance's name, not on its position. So a change re-encodes one chunk, and similar lists share most chunks, such as the full
+ * list and the delta, or the lists of callers with different permissions.
  *
- * <p>The full list is first divided into sections of whole applications, in the same way. A section in which no service has changed is
+ * <p>The full list is first divided in the same way into sections of whole applications. A section in which no service has changed is
  * reused without reading its instances.
  */
 final class ListEncoder {
-    /** Runs have 64 instances on average: 50 KB, more than deflate looks back. */
+    /** Base-2 logarithm of the average chunk size: 64 instances or 50 KB, which exceeds the deflate window. */
     private static final int RUN_BITS = 6;
 
-    /** Sections of small applications have about 256 instances, so they cut few runs short. */
+    /** Base-2 logarithm of the average section size. With about 256 instances, sections of small applications cut few chunks short. */
     private static final int SECTION_BITS = 8;
 
     private static final int MAX_RUN = 256;
     private static final int BYTES_OF_A_VERSION = 48;
 
-    /** Spreads the hashes of names that count up. */
+    /** The multiplier of Fibonacci hashing, which spreads the hash codes of sequentially numbered names. */
     private static final int GOLDEN_RATIO = 0x9E3779B9;
 
     private record Run(Format format, String previousApp, List<Listed.Version> instances) {}
 
-    /** A new version of a section replaces the previous one. */
+    /** The cache key of a section of the full list. It has no revisions, so a new version of a section replaces the previous one. */
     private record SectionKey(Format format, String previousApp, String lastApp, int applications) {}
 
     private record Section(List<Application.Version> versions, List<Deflated> runs) {}
@@ -40,7 +41,7 @@ final class ListEncoder {
         this.sections = new Kept<>(maxBytes / 2);
     }
 
-    /** The parts of an answer; none when the one application or instance is not there. */
+    /** Returns the compressed chunks of a response, or an empty list if the requested application or instance does not exist. */
     List<Deflated> encode(Question.Kind kind, Question.Found found, Format format) {
         Collection<Listed> instances = found.instances();
         return switch (kind) {
@@ -91,7 +92,10 @@ final class ListEncoder {
         return parts;
     }
 
-    /** The chance grows with the size of the application, so that small ones are compressed together. */
+    /**
+     * Returns true if a section ends after this application. The probability grows with its size, so that small applications are compressed
+     * together.
+     */
     private static boolean endsASection(Question.Sized app) {
         return (app.application().name().hashCode() * GOLDEN_RATIO) >>> (Integer.SIZE - SECTION_BITS) < app.size();
     }
@@ -120,7 +124,7 @@ final class ListEncoder {
         return parts;
     }
 
-    /** {@code afterApp} is the application that precedes the instances, or empty. */
+    /** Encodes instances as chunks. {@code afterApp} is the application that precedes them in the response, or empty. */
     private List<Deflated> runs(String afterApp, Collection<Listed> instances, Format format) {
         List<Deflated> parts = new ArrayList<>();
         List<Listed> run = new ArrayList<>();

@@ -24,13 +24,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance as Eureka's readers see it. Cheap to make and to compare; {@link #shown} does the work.
+ * An instance in a Eureka list. Cheap to create and compare; {@link #shown} does the expensive conversion.
  *
- * @param weightUnit the registry's weight that is 1 in its application
- * @param deleted true for one that a delta takes away
+ * @param weightUnit the registry weight that is listed as 1 in the instance's application
+ * @param deleted true if a delta reports the instance as deleted
  */
 record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
-    /** What clients keep an instance by. Services that differ in letter case alone are one application to them. */
+    /** The key by which Eureka clients identify an instance. Services whose names differ only in case form one application. */
     record Name(String app, String id) implements Comparable<Name> {
         static Name of(InstanceKey key) {
             return new Name(appOf(key.service().service()), key.instanceId());
@@ -47,10 +47,13 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
         }
     }
 
-    /** Where two are equal, the same is shown. */
+    /** The version of a list entry. Entries with equal versions have the same encoding. */
     record Version(long leaseId, long revision, boolean held, int weightUnit, boolean deleted) {}
 
-    /** Each name once, in order. Weights keep their ratios: they are divided only where all of an application can be. */
+    /**
+     * Returns the entries sorted by name, without duplicate names. Weights are divided by 100 only if all weights of the application are
+     * multiples of 100, which preserves their ratios.
+     */
     static List<Listed> inOrder(Stream<InstanceView> instances) {
         List<Listed> all = new ArrayList<>();
         Map<String, String> apps = new HashMap<>();
@@ -63,7 +66,7 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
                 finelyWeighted.add(app);
             }
         });
-        all.sort(Comparator.comparing(Listed::name)); // one pass, unless letter case changes the catalog's order
+        all.sort(Comparator.comparing(Listed::name)); // linear time, unless letter case changes the catalog's order
         return IntStream.range(0, all.size())
                 .filter(i -> i == all.size() - 1 || all.get(i).name.compareTo(all.get(i + 1).name) != 0)
                 .mapToObj(all::get)
@@ -73,14 +76,17 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
                 .toList();
     }
 
-    /** Those of {@link #inOrder} by name. */
+    /** Returns the entries of {@link #inOrder}, keyed by name. */
     static SortedMap<Name, Listed> all(Stream<InstanceView> instances) {
         SortedMap<Name, Listed> all = new TreeMap<>();
         inOrder(instances).forEach(listed -> all.put(listed.name, listed));
         return all;
     }
 
-    /** Those that were shown before one of these changes, the newest first, as they were last. */
+    /**
+     * Returns the instances that were listed before any of the changes, each in the state before its latest change and marked as deleted.
+     * The changes must be ordered newest first.
+     */
     static SortedMap<Name, Listed> before(List<Change> changes) {
         SortedMap<Name, Listed> former = new TreeMap<>();
         for (Change change : changes) {
@@ -120,7 +126,7 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
         return unknown ? EurekaStatus.UNKNOWN : EurekaStatus.of(view.status());
     }
 
-    /** False for a copy of what a Eureka server has. */
+    /** Returns false if the instance is a copy replicated from a Eureka server. */
     boolean isOwn() {
         return !EurekaMapper.isCopy(instance());
     }
@@ -145,6 +151,6 @@ record Listed(Name name, InstanceView view, int weightUnit, boolean deleted) {
 
     ObjectNode json() {
         String change = instance().reason() == ChangeReason.REGISTERED ? "ADDED" : "MODIFIED";
-        return shown().json().put("actionType", deleted ? "DELETED" : change); // a tree that nobody else has
+        return shown().json().put("actionType", deleted ? "DELETED" : change); // the JSON tree is a private copy
     }
 }

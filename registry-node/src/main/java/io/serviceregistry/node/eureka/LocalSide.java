@@ -14,14 +14,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 
 /**
- * The registry as replication sees it. It acts with the rights of the operator who has named the peers.
+ * Gives the Eureka API and Eureka replication access to the registry. Its methods act with the node's own permissions, on behalf of the
+ * operator who configured the peers.
  *
- * @param leadingTerm the term in which this node leads; 0 while it does not
+ * @param leadingTerm returns the current term if this node is the leader, and otherwise 0
  */
 public record LocalSide(String clusterId, String namespace, UseCases useCases, LongSupplier leadingTerm, Clock clock) {
     private static final Caller CALLER = new Caller("", Duration.ofSeconds(10), Credentials.OF_THIS_NODE);
 
-    /** Linearizable, so that a leader that is cut off tells nobody what was. Blocks. */
+    /** Blocks for a linearizable view of the namespace, so that a partitioned leader never replicates stale data. */
     NamespaceView view() {
         return result(useCases.pastChanges().namespace(CALLER, namespace, ReadOptions.LINEARIZABLE));
     }
@@ -30,13 +31,13 @@ public record LocalSide(String clusterId, String namespace, UseCases useCases, L
         return new StoredInstance(useCases, CALLER, EurekaMapper.key(namespace, instance.app(), instance.id()));
     }
 
-    /** The instances that were changed or removed in the last minutes, as they were before. */
+    /** Returns the previous versions of the instances that were changed or removed in the last three minutes. */
     static SortedMap<Listed.Name, Listed> former(NamespaceView view) {
         return Listed.before(view.changesSince(view.from().state().timeMillis() - Question.DELTA_MILLIS)
                 .changes());
     }
 
-    /** Like {@code join}, but a node that stops can interrupt it. */
+    /** Waits for a future like {@code join}, but can be interrupted when the node stops. */
     static <T> T result(CompletableFuture<T> call) {
         try {
             return call.get();

@@ -22,26 +22,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings one Eureka server up to date with the registry's own instances. It keeps what the server was told, and no queue: however long
- * the server is away, it then gets the difference. Each step stands alone, and what fails is due again. Blocks; confined to its {@link
- * PeerLink}.
+ * Exports the registry's own instances to one Eureka server. Tracks the state that was last sent instead of queueing changes, so after an
+ * outage of any length the server receives only the difference. Each step is independent, and a failed step is retried in the next round.
+ * Blocking; confined to its {@link PeerLink}.
  */
 final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
-    /** Of the largest instances, these stay below a megabyte. */
+    /** Number of calls per replication batch. A batch of the largest instances stays below one megabyte. */
     private static final int PER_BATCH = 32;
 
-    /** Eureka's default, by which its self-preservation counts. */
+    /** Eureka's default heartbeat interval, on which its self-preservation bases the expected number of renewals. */
     private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(30);
 
-    /** A cancel that a server has not taken by then is left to its own eviction. */
+    /** How long a cancellation is retried. After that, the instance is left to the Eureka server's own eviction. */
     private static final Duration CANCEL_WITHIN = Duration.ofMinutes(10);
 
     private enum Registration {
-        /** The server may have it or not: sent again at once. */
+        /** The server may or may not have the instance. The registration is resent in the next round. */
         UNSURE,
-        /** Sent again after the next heartbeat. */
+        /** The server rejected the registration. It is resent after the next heartbeat. */
         REFUSED,
         TAKEN
     }
@@ -53,7 +53,7 @@ final class Outbox {
     private final Clock clock;
     private final Map<Name, Told> told = new HashMap<>();
 
-    /** {@code removed} are cancelled unless they are there again. */
+    /** Creates an exporter. The {@code removed} instances will be cancelled on the server, unless they have been registered again. */
     Outbox(EurekaPeer peer, String clusterId, Clock clock, Stream<Listed> removed) {
         this.peer = peer;
         this.clusterId = clusterId;
@@ -62,10 +62,11 @@ final class Outbox {
     }
 
     /**
-     * Registers the instances that the server does not have in their current state.
+     * Registers the instances that the Eureka server does not have in their current state.
      *
-     * <p>An override is sent as a plain status, which the server accepts from a peer and does not apply to {@linkplain SharedIds other
-     * instances with the same id}. Only a copy with an id of its own gets a real override, because its client registers with the server.
+     * <p>An override is sent as a plain status, which the server accepts from a peer and does not apply to
+     * {@linkplain SharedIds other instances with the same id}. Only a copy with a unique id gets a real override, because its client
+     * registers with the server.
      */
     void register(Collection<Listed> instances, SharedIds ids) throws IOException {
         for (List<Listed> batch : batches(instances.stream().filter(listed -> isNews(listed, ids)))) {
@@ -88,7 +89,10 @@ final class Outbox {
         }
     }
 
-    /** Gives the server the overrides of instances whose clients have moved there. Call it before {@link #cancelAllBut} forgets them. */
+    /**
+     * Sends the Eureka server the status overrides of instances whose clients have moved to it. Must be called before
+     * {@link #cancelAllBut}, which stops tracking these instances.
+     */
     void handOverOverrides(Map<Name, Listed> all, SharedIds ids) throws IOException {
         register(
                 told.keySet().stream()
@@ -98,7 +102,10 @@ final class Outbox {
                 ids);
     }
 
-    /** The server keeps an override across registrations, so it is set or deleted first. That of another instance is left in place. */
+    /**
+     * Sets or deletes overrides ahead of a registration, because the Eureka server keeps them across registrations. An override that
+     * belongs to another instance with the same id is left in place.
+     */
     private Map<Name, Integer> sendOverrides(List<Listed> batch, SharedIds ids) throws IOException {
         List<Listed> sent =
                 batch.stream().filter(listed -> !ids.hasOverriddenCopy(listed)).toList();
@@ -117,7 +124,7 @@ final class Outbox {
         return listed.isOwn() || ids.isShared(listed) ? shown.withStatus(shown.status(), EurekaStatus.UNKNOWN) : shown;
     }
 
-    /** Sends the heartbeats that are due. Instances that the server turns out to lack are left to {@link #register}. */
+    /** Sends the heartbeats that are due. Instances that the server reports as missing are left for {@link #register}. */
     void renew(Collection<Listed> instances) throws IOException {
         Stream<Told> known =
                 instances.stream().map(listed -> told.get(listed.name())).filter(Objects::nonNull);
@@ -129,7 +136,10 @@ final class Outbox {
         }
     }
 
-    /** An instance of another door has no timestamp to win with: the record that its id had as a client of Eureka must go first. */
+    /**
+     * Handles the Eureka server's response to a heartbeat. An instance of another protocol has no real timestamp, so it always loses
+     * against a record that a Eureka client left under the same id; that record is cancelled first.
+     */
     private void renewed(Told last, int status) throws IOException {
         Listed listed = last.listed();
         boolean hidden = status == HttpStatus.CONFLICT.code()
@@ -148,11 +158,14 @@ final class Outbox {
                         nextHeartbeatNanos(listed)));
     }
 
-    /** Cancels what is not among these. A server cancels whatever has the id, but answers a heartbeat with 409 when that is newer. */
+    /**
+     * Cancels the exported instances that are not in {@code all}. A Eureka server cancels by id regardless of timestamps, so a heartbeat is
+     * sent first: a 409 shows that the server has a newer record, which must stay.
+     */
     void cancelAllBut(Map<Name, Listed> all) throws IOException {
         told.values().removeIf(last -> {
             Listed now = all.get(last.listed().name());
-            return now == null ? isOverdue(last, CANCEL_WITHIN) : !now.isOwn(); // it has moved there
+            return now == null ? isOverdue(last, CANCEL_WITHIN) : !now.isOwn(); // its client has moved to Eureka
         });
         for (List<Listed> batch :
                 batches(told.values().stream().map(Told::listed).filter(listed -> !all.containsKey(listed.name())))) {
@@ -195,7 +208,7 @@ final class Outbox {
         return clock.monotonicNanos() - last.heartbeatAtNanos() >= by.toNanos();
     }
 
-    /** Only a registration that is taken stands for a heartbeat. */
+    /** Records the registration state of an instance. Only an accepted registration postpones the next heartbeat. */
     private void note(Listed listed, Registration registration, Set<Name> overriddenWith) {
         Told last = told.get(listed.name());
         long atNanos = last == null || registration == Registration.TAKEN

@@ -18,18 +18,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replication with one Eureka server. The leader copies once what the server has, and keeps it told of the registry's own instances.
- * Each term begins from the state alone. What the server sends comes in through {@link Batch}, on any node.
+ * Replicates with one Eureka server. The leader imports the server's instances once per term, and continuously exports the registry's own.
+ * Each term starts from the replicated state alone. Changes from the server arrive through {@link Batch}, on any node.
  *
- * <p>{@link #turn} blocks, and is called by one thread at a time.
+ * <p>{@link #turn} blocks, and must be called by one thread at a time.
  */
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
-    /** More are dropped: the leader's next heartbeat finds out what the server lacks. */
+    /**
+     * Maximum number of instances queued for forwarding. Further ones are dropped; the leader's next heartbeat detects instances that the
+     * server lacks.
+     */
     private static final int MAX_ERRANDS = 10_000;
 
-    /** A first copy that fails waits as long again as the term has lasted, up to this. */
+    /** Maximum delay before a failed initial import is retried. Below this limit, the delay equals the age of the term. */
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
     private final EurekaPeer peer;
@@ -47,7 +50,10 @@ final class PeerLink {
         this.local = local;
     }
 
-    /** Has this node send an instance as it then is, or its cancel, with its next turn, leader or not. Any thread. */
+    /**
+     * Queues an instance, so that the next round sends its current state or its cancellation even if this node is not the leader.
+     * Thread-safe.
+     */
     void tell(Listed listed) {
         var unused = errands.offer(listed);
     }
@@ -75,7 +81,7 @@ final class PeerLink {
     }
 
     private void runErrands() throws IOException {
-        List<Listed> asked = List.copyOf(errands); // before the view, which then has what they are about
+        List<Listed> asked = List.copyOf(errands); // before reading the view, so that the view includes these changes
         SortedMap<Listed.Name, Listed> all = Listed.all(local.view().instances(any -> true));
         Outbox once = outbox(asked.stream().filter(Listed::deleted));
         once.register(
@@ -91,7 +97,10 @@ final class PeerLink {
         asked.forEach(done -> errands.remove());
     }
 
-    /** A new leader cancels what was removed lately: the former one may not have. */
+    /**
+     * Exports all changes and due heartbeats. A new leader also cancels recently removed instances, which the previous leader may have
+     * missed.
+     */
     private void send() throws IOException {
         NamespaceView view = local.view();
         SortedMap<Listed.Name, Listed> all = Listed.all(view.instances(any -> true));
@@ -120,7 +129,7 @@ final class PeerLink {
         void run() throws IOException;
     }
 
-    /** Logs when a step begins to fail, and when it works again. */
+    /** Runs a replication step, and logs only its first failure and its recovery. */
     private void attempt(String what, Step step) {
         try {
             step.run();

@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What this node and Eureka servers have said about instances in the last minute. Thread-safe.
+ * Remembers the cancellations received from Eureka servers, and the registrations requested from them, in the last minute. Thread-safe.
  *
- * <p>A server sends each call to every node. One node may get a heartbeat after another has taken the cancel that follows it. It answers
- * 404, gets the cancel, and then the registration that it has asked for. That must not bring the instance back.
+ * <p>A Eureka server sends each call to every node, so one node may receive a heartbeat after another has applied the cancellation that
+ * follows it. The node responds with 404, receives the cancellation, and then receives the registration that the 404 requested. That
+ * registration must not restore the instance.
  */
 final class PeerTalk {
     private static final long MEMORY_NANOS = Duration.ofMinutes(1).toNanos();
@@ -28,19 +29,19 @@ final class PeerTalk {
         this.errands = errands;
     }
 
-    /** Has the peers told of an instance, where the leader would see no reason to. */
+    /** Forwards an instance or its cancellation to the Eureka servers, in cases that the leader's regular export would not detect. */
     void tell(InstanceView view, boolean deleted) {
         errands.accept(new Listed(Listed.Name.of(view.instance().key()), view, InstanceSpec.DEFAULT_WEIGHT, deleted));
     }
 
-    /** A peer's heartbeat was answered 404. */
+    /** Records that a Eureka server's heartbeat got 404, which requests a registration. */
     void askedFor(InstanceKey key, long dirtyMillis) {
         if (!isCancelled(key, dirtyMillis)) {
             said.put(key, new Said(false, dirtyMillis, local.clock().monotonicNanos()), 1);
         }
     }
 
-    /** With 0 for a registration that is not known here, the one that was asked for is meant. */
+    /** Records a cancellation from a Eureka server. If {@code dirtyMillis} is 0, it applies to the registration that was last requested. */
     void cancelled(InstanceKey key, long dirtyMillis) {
         long latest = Math.max(dirtyMillis, find(key).map(Said::dirtyMillis).orElse(0L));
         said.put(key, new Said(true, latest, local.clock().monotonicNanos()), 1);
@@ -53,7 +54,10 @@ final class PeerTalk {
                         .isPresent();
     }
 
-    /** True for a record that the registry has sent itself, unless a process has since sent its heartbeats to the peer. */
+    /**
+     * Returns true if a Eureka server sent back a record that the registry exported, unless a client has since sent heartbeats for the
+     * instance to that server.
+     */
     boolean isEcho(InstanceKey key, EurekaInstance given) {
         return given.wasSentBy(local.clusterId())
                 && find(key).filter(last -> !last.cancelled()).isEmpty();

@@ -16,16 +16,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What a reader asks for.
+ * A read request of the Eureka API: the full list, the delta, a VIP, an application or an instance.
  *
- * @param app empty for all
- * @param name the instance's id or the VIP, where the kind has one
+ * @param app the application name, or empty for all applications
+ * @param name the instance id or the VIP, if the kind of query has one
  */
 record Question(Kind kind, String app, String name) {
-    /** How long a change stays in the delta, as at a Eureka server: six fetches of a client. */
+    /** How long a change stays in the delta. As on a Eureka server, this covers six fetches of a client. */
     static final long DELTA_MILLIS = 180_000;
 
-    /** How much longer it may stay, so that a delta can be given more than once. */
+    /** How much longer a change may stay in the delta, so that a delta response can be reused. */
     private static final long DELTA_STEP_MILLIS = 10_000;
 
     enum Kind {
@@ -38,19 +38,19 @@ record Question(Kind kind, String app, String name) {
     }
 
     /**
-     * What is answered.
+     * The result of a Eureka query.
      *
-     * @param applications those of the full list, which are encoded as a whole; otherwise none
-     * @param instances those of any other response
-     * @param hash how many instances of each status a client has when it is up to date
-     * @param revision the answer is whole up to this one
+     * @param applications the applications of the full list, which are encoded as a whole; empty for other queries
+     * @param instances the instances of any other query
+     * @param hash the {@code apps__hashcode}: the number of instances per status that an up-to-date client has
+     * @param revision the revision up to which the result is complete
      */
     record Found(List<Sized> applications, Collection<Listed> instances, String hash, long revision) {}
 
-    /** An application, and how many instances it shows: at least one. */
+    /** An application and its number of listed instances, which is at least one. */
     record Sized(Application application, int size) {}
 
-    /** Grows whenever the answer may change. */
+    /** Returns a number that increases whenever the result of this query may change. */
     long version(long revision, long timeMillis) {
         return revision + (kind == Kind.DELTA ? timeMillis / DELTA_STEP_MILLIS : 0);
     }
@@ -113,8 +113,9 @@ record Question(Kind kind, String app, String name) {
     }
 
     /**
-     * What has come or changed is read from the state, like the hash, so any node knows it. Removals are in the history, which a node
-     * lacks after a snapshot. A client that misses one has an instance too many for the hash, and fetches everything.
+     * Computes the delta. Additions, updates and the hash code are read from the state, so every node has them. Removals come from the
+     * change history, which a node lacks after loading a snapshot. A client that misses a removal detects the hash code mismatch and
+     * fetches the full list.
      */
     private static Found delta(NamespaceView view, Summaries summaries, long sinceMillis) {
         NamespaceView.Recent recent = view.changesSince(sinceMillis);
@@ -138,7 +139,7 @@ record Question(Kind kind, String app, String name) {
         return new Found(List.of(), delta.values(), counts.hash(), recent.revision());
     }
 
-    /** Returns the instances that were changed since this registry time, or have one of these ids. */
+    /** Returns the application's instances that were changed since the given registry time, or whose ids are in {@code changedIds}. */
     private static List<Listed> changed(Application app, Summary summary, Set<String> changedIds, long sinceMillis) {
         Set<String> ids = new HashSet<>(changedIds);
         for (Summaries.Modified instance : summary.recent()) {

@@ -43,12 +43,15 @@ final class SharedIds {
         return shared.contains(listed.name().id());
     }
 
-    /** Returns the overridden instances with the id of this one. If they change, the server may have changed this one's status too. */
+    /**
+     * Returns the instances that share this instance's id and have a status override. If that set changes, the Eureka server may have
+     * changed this instance's status too.
+     */
     Set<Listed.Name> overriddenWith(Listed listed) {
         return overridden.getOrDefault(listed.name().id(), Set.of());
     }
 
-    /** Returns true if the server may hold an override under this shared id for one of its own clients. */
+    /** Returns true if the instance's id is shared, and the Eureka server may have an override under it for one of its own clients. */
     boolean hasOverriddenCopy(Listed listed) {
         return overriddenCopies.contains(listed.name().id());
     }

@@ -3,7 +3,7 @@ package io.serviceregistry.node.eureka;
 import java.util.Collection;
 import java.util.List;
 
-/** The number of instances in each status. A client compares them with its own after applying a delta. Not thread-safe. */
+/** The number of instances in each Eureka status. A client compares these counts with its own after applying a delta. Not thread-safe. */
 final class StatusCounts {
     private static final List<EurekaStatus> STATUSES = List.of(EurekaStatus.values());
 

@@ -28,13 +28,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance in the registry, for one caller. Eureka's calls depend on what is stored and name no lease: so each reads, decides, and
- * writes on the condition that nothing has changed since. Never blocks.
+ * Reads and writes one registry instance on behalf of a Eureka caller. Eureka's requests depend on the stored record and have no lease id,
+ * so each is a read followed by a conditional write, which is retried on a conflict. Non-blocking.
  */
 record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
     static final ReadOptions LOCAL = new ReadOptions(ReadOptions.Level.LOCAL, 0, 0);
 
-    /** Each failed one means that another write to the same instance has succeeded. */
+    /** Maximum number of attempts of a conditional write. Each conflict means that another write to the same instance succeeded. */
     private static final int MAX_ATTEMPTS = 8;
 
     private static final Set<Rejection> OVERTAKEN = Set.of(
@@ -45,7 +45,7 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
             Rejection.REVISION_MISMATCH,
             Rejection.OVERRIDE_NOT_FOUND);
 
-    /** Writes what is to be written, if anything, and says what the caller is answered. */
+    /** Performs the write, if any, that the stored instance requires, and returns the response status. */
     interface Decision {
         CompletableFuture<HttpStatus> on(Optional<InstanceView> found);
     }
@@ -54,12 +54,15 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
         return Failures.cause(failure) instanceof RejectedException rejected && OVERTAKEN.contains(rejected.reason());
     }
 
-    /** By a linearizable view: a node that is behind takes no instance for unknown. */
+    /**
+     * Reads the instance and runs the write, retrying on conflicts. The read is linearizable, so a lagging node never reports an existing
+     * instance as unknown.
+     */
     CompletableFuture<HttpStatus> decide(Decision decision) {
         return decide(List.of(), decision);
     }
 
-    /** The same for a registration, whose caller also needs the permission for each of its VIPs. */
+    /** Reads the instance and runs a registration, retrying on conflicts. The caller also needs the permission for each VIP. */
     CompletableFuture<HttpStatus> decide(List<String> vips, Decision decision) {
         return decide(vips, decision, MAX_ATTEMPTS);
     }
@@ -73,7 +76,10 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
                         : failedFuture(failure));
     }
 
-    /** The usual heartbeat waits for no reader: this node's view names the lease, and the log says whether it still holds. */
+    /**
+     * Renews the lease if the local view has an instance that matches {@code isUsual}. This fast path needs no read barrier, because
+     * applying the renewal verifies the lease. Otherwise, or on a conflict, runs {@code otherwise} after a linearizable read.
+     */
     CompletableFuture<HttpStatus> renewOrDecide(
             Predicate<Instance> isUsual, HeartbeatBatches.Pacing pacing, Decision otherwise) {
         return useCases.discovery()
@@ -124,7 +130,7 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
                         0));
     }
 
-    /** An operator's, if it is on this instance alone. */
+    /** Clears the registry's status override if it applies to this instance only. */
     CompletableFuture<HttpStatus> clearOverride(InstanceView view) {
         StatusOverride override = view.override();
         return override != null
@@ -135,8 +141,9 @@ record StoredInstance(UseCases useCases, Caller caller, InstanceKey key) {
     }
 
     /**
-     * Empty when it takes a new lease. One that changes sides gets one too, which fences a cancel from the former side. A weight that
-     * was set through another door stays until the metadata name a new one.
+     * Returns the change as an update, or empty if it requires a new registration and lease. An instance that moves between Eureka and the
+     * registry gets a new lease too, which fences a cancellation from the previous side. A weight that was set through another protocol is
+     * kept until the weight in the metadata changes.
      */
     private static Optional<InstanceUpdate> findUpdate(Instance there, EurekaInstance next) {
         EurekaInstance kept = EurekaMapper.instance(there);

@@ -3,19 +3,22 @@ package io.serviceregistry.node.eureka;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import java.util.List;
 
-/** Caches what full lists and deltas need to know about each application, so that a change reads only one of them again. Thread-safe. */
+/**
+ * Caches a summary of each Eureka application for full lists and deltas, so that a change rereads only the affected application.
+ * Thread-safe.
+ */
 final class Summaries {
     private static final int SUMMARY_BYTES = 320;
     private static final int MODIFIED_BYTES = 32;
 
-    /** When an instance was last changed, in registry time. */
+    /** An instance id and the registry time of the instance's last change. */
     record Modified(String id, long atMillis) {}
 
     /**
-     * An application without its instances.
+     * Aggregate data about the instances of an application.
      *
-     * @param size how many instances it shows
-     * @param weightUnit as in {@link Listed}
+     * @param size the number of listed instances
+     * @param weightUnit the registry weight that is listed as 1; see {@link Listed}
      * @param recent the instances that were changed at or after {@code sinceMillis}
      */
     record Summary(
@@ -32,7 +35,7 @@ final class Summaries {
         this.cache = new Kept<>(maxBytes);
     }
 
-    /** Returns a summary whose recent instances go back at least to this registry time. */
+    /** Returns a summary that includes at least the instances changed since the given registry time. */
     Summary of(Application app, long sinceMillis) {
         List<Application.Version> versions = app.versions();
         if (!app.isCacheable()) {

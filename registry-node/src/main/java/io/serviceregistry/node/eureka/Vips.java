@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The VIPs of each service, secure or not, so that a question for one looks into few services. Thread-safe. */
+/** Caches the Eureka VIP addresses of each service, secure or not, so that a query by VIP reads few services. Thread-safe. */
 final class Vips {
     private static final int BYTES_OF_A_NAME = 128;
 
-    /** Each is a permission to check, and an entry in the report of missing permissions. */
+    /** Maximum number of VIPs per instance. Each costs a permission check, and possibly an entry in the report of missing permissions. */
     private static final int MAX_ALIASES = 128;
 
     private static final Pattern PORT = Pattern.compile("(?<=.):\\d+$");
@@ -27,12 +27,15 @@ final class Vips {
         this.kept = new Kept<>(maxBytes);
     }
 
-    /** Those in one field of an instance, which has commas between them. */
+    /** Returns the VIPs in a comma-separated field of an instance. */
     static Stream<String> in(EurekaInstance instance, String field) {
         return Stream.of(instance.json().path(field).asText().split(",")).map(String::strip);
     }
 
-    /** Returns the names that an instance answers for through its VIPs, secure or not. {@code payments:7001} answers for {@code payments}. */
+    /**
+     * Returns the names under which an instance can be found through its VIPs, secure or not, without ports: {@code payments:7001} gives
+     * {@code payments}.
+     */
     static List<String> aliasesOf(EurekaInstance instance) {
         List<String> aliases = Stream.concat(in(instance, "vipAddress"), in(instance, "secureVipAddress"))
                 .filter(vip -> !vip.isEmpty())
@@ -45,7 +48,7 @@ final class Vips {
         return aliases;
     }
 
-    /** {@code revision} is that of the service's last change in the view. */
+    /** Returns the VIPs of a service, including its own name. {@code revision} is the revision of the service's last change in the view. */
     Set<String> of(ServiceKey service, long revision, CatalogView view) {
         return kept.find(service)
                 .filter(known -> known.revision() == revision)

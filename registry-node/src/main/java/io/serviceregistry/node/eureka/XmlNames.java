@@ -4,7 +4,10 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Keys of metadata as names of elements, as Eureka writes them. One that is no XML name would cost every reader the whole document. */
+/**
+ * Escapes metadata keys as XML element names, compatibly with Eureka. One invalid name would make the whole document unreadable for every
+ * client.
+ */
 final class XmlNames {
     private static final Pattern ESCAPE = Pattern.compile("__|_-|_\\.(\\p{XDigit}{4})");
 
@@ -37,7 +40,10 @@ final class XmlNames {
                         }));
     }
 
-    /** A namespace-aware parser rejects a colon as an undeclared prefix, and a DOM rejects an element named {@code xmlns}. */
+    /**
+     * Returns true if the character needs no escape. A namespace-aware parser rejects a colon as an undeclared prefix, and a DOM rejects an
+     * element named {@code xmlns}.
+     */
     private static boolean stays(String key, int at) {
         char character = key.charAt(at);
         return at == 0
@@ -45,7 +51,7 @@ final class XmlNames {
                 : isLetter(character) || "0123456789.-".indexOf(character) >= 0;
     }
 
-    /** Beyond Latin-1 the editions of XML, and so the parsers, disagree. */
+    /** Returns true for Latin-1 letters. For other letters, the editions of XML, and so the parsers, disagree on validity in names. */
     private static boolean isLetter(char character) {
         return Character.isLetter(character) && (character < 0x80 || (character >= 0xC0 && character <= 0xFF));
     }

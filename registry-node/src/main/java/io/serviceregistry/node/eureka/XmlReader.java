@@ -11,23 +11,23 @@ import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
-/** Eureka's XML as its JSON: the reverse of {@link XmlWriter}. */
+/** Converts Eureka's XML to its JSON form; the inverse of {@link XmlWriter}. */
 final class XmlReader {
-    /** An instance has four levels. */
+    /** Maximum nesting depth of XML elements. A valid instance has four levels. */
     private static final int MAX_DEPTH = 16;
 
     private static final String RULE = "XML without a DOCTYPE, nested at most " + MAX_DEPTH + " deep";
 
     private XmlReader() {}
 
-    /** The content of the root element; throws {@link InvalidFieldException}. */
+    /** Returns the content of the root element as JSON, or throws {@link InvalidFieldException}. */
     static JsonNode read(String text) {
-        if (text.contains("<!DOCTYPE")) { // without one there are no entities, neither external nor growing ones
+        if (text.contains("<!DOCTYPE")) { // rules out external entities (XXE) and entity expansion
             throw InvalidFieldException.noting("body", "a DOCTYPE", RULE);
         }
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-        factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, false); // keys of metadata may have a colon
+        factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, false); // metadata keys may contain a colon
         try {
             XMLStreamReader xml = factory.createXMLStreamReader(new StringReader(text));
             xml.nextTag();
@@ -47,7 +47,7 @@ final class XmlReader {
             throw new XMLStreamException("nested too deep");
         }
         ObjectNode fields = JsonNodeFactory.instance.objectNode();
-        String enabled = xml.getAttributeValue(null, "enabled"); // the one attribute that says something
+        String enabled = xml.getAttributeValue(null, "enabled"); // the only attribute that carries data
         StringBuilder text = new StringBuilder();
         while (xml.next() != XMLStreamConstants.END_ELEMENT) {
             if (xml.isStartElement()) {

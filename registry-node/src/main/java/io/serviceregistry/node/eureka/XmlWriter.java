@@ -3,14 +3,15 @@ package io.serviceregistry.node.eureka;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
-/** Eureka's JSON as its XML: outside of metadata, {@code @name} is an attribute and {@code $} the text. */
+/** Converts Eureka's JSON to its XML form. Outside of metadata, {@code @name} becomes an attribute and {@code $} the element's text. */
 final class XmlWriter {
-    /** The JDK's parser refuses a document with a longer name, so such a key is left out. */
+    /** Maximum length of an element name. The JDK's parser rejects a document with a longer name, so such a metadata key is omitted. */
     private static final int MAX_NAME = 1_000;
 
     /**
-     * Since Java 24 the JDK's parser rejects a document with more than 100,000 references such as {@code &amp;}. It does not count numeric
-     * references, so an instance uses those after this many. The first few keep Eureka's spelling, which Prometheus copies into labels.
+     * Maximum number of named entity references, such as {@code &amp;}, per instance; further ones are numeric. Since Java 24, the JDK's
+     * parser rejects a document with more than 100,000 named references. The first few keep Eureka's spelling, which Prometheus copies into
+     * labels.
      */
     private static final int MAX_NAMED_REFERENCES = 8;
 
@@ -32,7 +33,8 @@ final class XmlWriter {
         boolean isMetadata = name.equals("metadata");
         xml.append('<').append(name);
         if (isMetadata && value.isObject() && !hasWritableKey(value)) {
-            // As Eureka writes it. Without an attribute, Netflix' Jackson codec misreads the rest of the document.
+            // Write empty metadata as Eureka does. Without an attribute, Netflix's Jackson codec misreads the rest of
+            // the document.
             xml.append(" class=\"java.util.Collections$EmptyMap\"");
         }
         for (Map.Entry<String, JsonNode> field : value.properties()) {
@@ -62,7 +64,7 @@ final class XmlWriter {
                 .anyMatch(entry -> XmlNames.escape(entry.getKey()).length() <= MAX_NAME);
     }
 
-    /** XML 1.0 has no way to say most control characters. */
+    /** Appends escaped text. Replaces the characters that XML 1.0 cannot represent, such as most control characters, with U+FFFD. */
     private void text(JsonNode value) {
         String text = value.asText();
         for (int i = 0; i < text.length(); i++) {

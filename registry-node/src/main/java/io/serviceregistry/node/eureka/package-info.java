@@ -1,7 +1,7 @@
 /**
- * The door for clients and servers of Netflix Eureka. An application is the service of its name in small letters, and what only Eureka
- * knows of an instance is kept as its origin. {@code Lifecycle} has the writes, {@code Fetches} the reads, and {@code PeerLink} the
- * replication with a Eureka cluster.
+ * An implementation of Netflix Eureka's REST API for its clients and peer servers. An application maps to the service with its name in
+ * lower case, and Eureka-specific fields are stored in the instance's origin document. {@code Lifecycle} handles writes, {@code Fetches}
+ * reads, and {@code Batch} the replication from Eureka servers.
  */
 @NullMarked
 package io.serviceregistry.node.eureka;

@@ -32,7 +32,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 
-/** The door on a loopback socket with a log of one node behind it, and a client. JSON is written with single quotes. */
+/** Runs the Consul API on a loopback socket over a single-node log, and sends requests to it. JSON is written with single quotes. */
 final class Agent implements AutoCloseable {
     static final int MAX_WAITING = 20;
     static final JsonMapper JSON = new JsonMapper();
@@ -68,7 +68,7 @@ final class Agent implements AutoCloseable {
         door.start();
     }
 
-    /** {@code line} is a method, a path below {@code /v1/} or from the root, and perhaps a body. */
+    /** Sends a request. {@code line} has a method, a path that is absolute or relative to {@code /v1/}, and an optional body. */
     CompletableFuture<HttpResponse<String>> begin(String line, String... headers) {
         String[] parts = line.split(" +", 3);
         HttpRequest.Builder request = http.request(parts[1].startsWith("/") ? parts[1] : "/v1/" + parts[1])
@@ -81,7 +81,7 @@ final class Agent implements AutoCloseable {
                 HttpResponse.BodyHandlers.ofString());
     }
 
-    /** Status and body. */
+    /** Sends a request and returns the response's status and body, separated by a space. */
     String ask(String line, String... headers) {
         HttpResponse<String> answer = begin(line, headers).join();
         return answer.statusCode() + " " + answer.body().replace('"', '\'');
@@ -101,7 +101,7 @@ final class Agent implements AutoCloseable {
         return JSON.readTree(answer.body());
     }
 
-    /** All values of a field, at any depth. */
+    /** Sends a GET and returns all values of a field in the response, at any depth. */
     List<String> all(String field, String path) throws IOException {
         return get(path).findValuesAsText(field);
     }
@@ -126,7 +126,7 @@ final class Agent implements AutoCloseable {
         return instances(service).get(0).instance().spec();
     }
 
-    /** An instance of another door, on the caller's host. */
+    /** Returns an instance on the caller's host that is not registered through the Consul API. */
     static InstanceSpec.Builder foreign(String service, String id) {
         return InstanceSpec.builder(InstanceKey.of("default", service, id))
                 .endpoints(List.of(new Endpoint("", "https://127.0.0.1:8443")));

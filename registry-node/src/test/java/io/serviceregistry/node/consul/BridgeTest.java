@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The bridge, round by round, to a catalog in memory. */
+/** Tests the Consul bridge round by round against an in-memory Consul catalog. */
 class BridgeTest {
     private final Agent here = new Agent();
     private final ManualConsul there = new ManualConsul();
@@ -44,7 +44,7 @@ class BridgeTest {
         long index = here.index("catalog/services");
         int writes = there.writes;
         bridge.tick();
-        here.door.bridge(there).tick(); // that of the next leader
+        here.door.bridge(there).tick(); // the bridge of a new leader
 
         assertThat(here.all("ServiceID", "health/service/web?passing")).containsExactly("new", "old");
         assertThat(there.entries).containsOnlyKeys("host/old", "registry-local-127.0.0.1/new");
@@ -89,7 +89,7 @@ class BridgeTest {
             bridge.tick();
         }
         there.failing = "";
-        there.names = "{}"; // as to a token that has lost its rights
+        there.names = "{}"; // Consul's response to a token without permissions
         bridge.tick();
         here.pass(Duration.ofMinutes(2));
         here.node.barrier = failedFuture(new NoQuorumException("alone"));
@@ -133,7 +133,7 @@ class BridgeTest {
                 .hasMessageStartingWith("Consul answers 403");
     }
 
-    /** Has the service web alone. */
+    /** An in-memory Consul whose only service with instances is {@code web}. */
     private static final class ManualConsul implements RemoteAgent {
         final Map<String, JsonNode> entries = new TreeMap<>();
         final Set<String> nodes = new TreeSet<>();

@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Who may do what at this door. {@link ConsulRightsTest} fails for an operation that is not here. */
+/** The permission that each Consul API operation requires. {@link ConsulRightsTest} fails if an operation is missing here. */
 public final class ConsulRights {
-    /** What the HTTP server knows of this door: behind each of these the door finds the operation itself. */
+    /** The routes that the Consul API registers with the HTTP server. The API dispatches to the operations behind them itself. */
     public static final List<String> ROUTES = Stream.concat(
                     Stream.of("/_node/*"),
                     ConsulRoutes.ROOTS.stream().flatMap(root -> Stream.of("/v1/" + root, "/v1/" + root + "/*")))
             .toList();
 
-    /** The right, and a good request, of every operation. {@link KvApiTest} has the permissions that apply with a bridge. */
+    /**
+     * The required permission and a valid request for each operation. {@link KvApiTest} covers the permissions that apply with a bridge.
+     */
     static final String TABLE = """
             REGISTER  PUT agent/service/register {'Name':'a'}
             REGISTER  PUT agent/check/register {'Name':'a','ServiceID':'a','TTL':'9s'}
@@ -62,15 +64,15 @@ public final class ConsulRights {
             ANY_GRANT PUT event/fire/a
             """;
 
-    /** A client of a closed registry that has {@link Right#grants}. */
+    /** A client of a registry that enforces access control and has the grants of {@link Right#grants}. */
     public interface Client {
-        /** Status and body, with a space between them. */
+        /** Sends a request and returns the response's status and body, separated by a space. */
         String ask(String token, String method, String path, String body) throws Exception;
     }
 
     private ConsulRights() {}
 
-    /** Each operation without a token, with a wrong one, without its right and with it. */
+    /** Calls each operation without a token, with an invalid token, without the required permission, and with it. */
     public static void tryAllCallers(Client client) throws Exception {
         for (String line : TABLE.lines().toList()) {
             String[] row = (line.replace('\'', '"') + ' ').split(" +", 4);

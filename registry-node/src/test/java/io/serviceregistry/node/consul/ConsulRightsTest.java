@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The door of a closed registry. */
+/** Tests the Consul API with access control enforced. */
 class ConsulRightsTest {
     private final Agent agent = new Agent();
 

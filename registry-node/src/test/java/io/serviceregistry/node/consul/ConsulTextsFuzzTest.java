@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The readers of this door. */
+/** Tests and fuzzes the parsers of the Consul API. */
 class ConsulTextsFuzzTest {
     private static final Document.Node NODE = new Document.Node("n", "10.0.0.7", Map.of());
 

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What Consul's clients write. */
+/** Tests the write endpoints of the Consul API. */
 class ConsulWritesTest {
     private static final String WEB = "'Name':'web','Port':80,'Check':{'TTL':'9s'}";
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A caller may go from any node to any other, whichever changes each has seen. */
+/** Verifies that a client can use a Consul index from one node on any other, regardless of which changes each node has seen. */
 class IndexPropertyTest {
     private static final List<Topic> TOPICS = List.of(
             Topic.NAMES,

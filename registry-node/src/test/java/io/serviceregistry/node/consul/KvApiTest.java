@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** KV, sessions and events, with and without a bridge. The test plays the bridged Consul. */
+/** Tests the KV, session and event endpoints with and without a bridge. A mock HTTP server acts as the bridged Consul. */
 class KvApiTest {
     private final BlockingQueue<HttpExchange> forwarded = new LinkedBlockingQueue<>();
     private final HttpServer consul = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -137,7 +137,8 @@ class KvApiTest {
         var waiting = agent.begin("GET kv/a?index=6", "X-Consul-Token", Gates.token("reader"));
         HttpExchange blocked = next();
         agent.node.operate(new RevokeGrant("token:reader"));
-        // The check can take seconds, so it precedes the body: hundreds of bodies would otherwise wait on the heap.
+        // The permission check can take seconds, so it runs before the body is read; otherwise hundreds of bodies would
+        // wait on the heap.
         blocked.sendResponseHeaders(200, 0);
         blocked.getResponseBody().flush();
         assertThat(waiting.join().statusCode()).isEqualTo(403);

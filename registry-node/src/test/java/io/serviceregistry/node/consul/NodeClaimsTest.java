@@ -8,7 +8,7 @@ import io.serviceregistry.node.testkit.Gates;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** A node has one address, and only its owner decides it. */
+/** Verifies that a Consul node has one address, which only a caller with the permission for the node can set. */
 class NodeClaimsTest {
     private static final String[] OWNER = {"X-Consul-Token", Gates.token("owner")};
     private static final String[] ALPHA = {"X-Consul-Token", Gates.token("alpha")};
@@ -44,7 +44,7 @@ class NodeClaimsTest {
                         Gates.rule(Verb.DISCOVER, "*")),
                 Gates.grant("alpha", Gates.rule(Verb.REGISTER, "alpha-*")),
                 new SetClosed(true));
-        agent.put(register("10.6.6.6", "'Service':'alpha-first'"), ALPHA); // before the owner
+        agent.put(register("10.6.6.6", "'Service':'alpha-first'"), ALPHA); // registers before the node's owner does
         agent.put("/_node/h1/v1/agent/maintenance?enable=true", ALPHA);
         agent.put(register("10.0.0.1", "'Service':'db'"), OWNER);
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What Consul's clients read, and wait for. */
+/** Tests the reads and blocking queries of the Consul API. */
 class QueriesTest {
     private final Agent agent = new Agent();
 

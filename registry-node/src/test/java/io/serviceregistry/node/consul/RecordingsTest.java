@@ -16,9 +16,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The recorded requests of real clients, in their order. The answers in the files are a stand-in's, which those clients accepted. */
+/**
+ * Replays the recorded requests of real Consul clients in order. The recorded responses come from a stub server, and were accepted by those
+ * clients.
+ */
 class RecordingsTest {
-    /** Java's client sets them itself, as it does for Spring. */
+    /** Headers that are not replayed, because Java's HTTP client sets them itself, as it does for Spring. */
     private static final Pattern OF_THE_CONNECTION =
             Pattern.compile("(?i)connection|upgrade|http2-settings|content-length|transfer-encoding");
 
@@ -33,7 +36,8 @@ class RecordingsTest {
                 prepare(agent, number);
                 String[] exchange = Files.readString(file).replace("\r", "").split("\n=> ", 2);
                 HttpResponse<String> answer = send(agent, exchange[0]);
-                // These two show answers that harm their clients.
+                // These two recordings contain responses that break their clients, so the registry must return 200
+                // instead.
                 boolean harmful = number.equals("21") || number.equals("28");
                 assertThat(answer.statusCode())
                         .as("%s: %s", file, answer.body())
@@ -45,7 +49,7 @@ class RecordingsTest {
         }
     }
 
-    /** What the clients did between the recordings. */
+    /** Performs the requests that the clients made between the recorded ones. */
     private static void prepare(Agent agent, String number) {
         if (number.equals("08")) {
             agent.register("'Name':'demo-spring-boot3-ttl','ID':'demo-spring-boot3-ttl-18204','Check':{'TTL':'9s'}");
@@ -66,7 +70,7 @@ class RecordingsTest {
                 .version(upgrades ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1)
                 .method(line[0], recorded.contains("chunked") ? HttpRequest.BodyPublishers.fromPublisher(body) : body);
         headers(recorded).forEach(header -> request.header(header[0], header[1].strip()));
-        // A new connection, so that this very request asks for the upgrade.
+        // Use a new connection, so that this request is the one that carries the h2c upgrade.
         return HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
@@ -94,7 +98,7 @@ class RecordingsTest {
             assertShape(path, actual.path(0), recorded.get(0));
         } else if (recorded.isValueNode() && path.matches("/(Service|Checks)/(?!Node|Type|.*Index).*")) {
             assertThat(actual).as(path).isEqualTo(recorded);
-        } else if (!path.endsWith("Definition")) { // which Consul itself leaves empty
+        } else if (!path.endsWith("Definition")) { // Consul itself leaves Definition empty
             recorded.properties()
                     .forEach(field ->
                             assertShape(path + '/' + field.getKey(), actual.path(field.getKey()), field.getValue()));

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The timers of one node, tick by tick. Those of the agent itself never fire, because its clock stands still. */
+/** Tests the TTL check timers of one node, tick by tick. The fixture's own timers never fire, because its clock does not advance. */
 class TtlTimersTest {
     private final Agent agent = new Agent();
     private final ManualClock clock = new ManualClock();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/** Records what the Consul API logs until it is closed. */
+/** Captures the log messages of the Consul API until it is closed. */
 final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     final List<String> lines = new CopyOnWriteArrayList<>();
 

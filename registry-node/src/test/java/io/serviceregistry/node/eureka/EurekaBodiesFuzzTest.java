@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xml.sax.InputSource;
 
-/** Bodies as they come, and that no registration can spoil a list for its readers. */
+/** Tests the parsing of Eureka request bodies, and verifies that no accepted registration makes an XML list unreadable. */
 class EurekaBodiesFuzzTest {
     private static final int MAX_BYTES = 1 << 20;
     private static final EurekaInstance GOOD = InstanceReader.read(EurekaClient.instance(

@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
 
-/** Calls a Eureka door. JSON is written with single quotes. */
+/** A test client for the Eureka API. JSON is written with single quotes. */
 public record EurekaClient(String base, Map<String, String> headers) {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** With its body unpacked. */
+    /** An HTTP response with its body decompressed. */
     public record Answer(int status, Map<String, List<String>> headers, String body) {
         public JsonNode json() {
             return parse(body);
@@ -51,7 +51,7 @@ public record EurekaClient(String base, Map<String, String> headers) {
         }
     }
 
-    /** Of {@code APP/id}, with more or other fields. */
+    /** Returns the JSON of the instance {@code APP/id}, with {@code fields} added to or replacing the defaults. */
     public static ObjectNode instance(String path, String fields) {
         String[] names = path.split("/", 2);
         ObjectNode json = (ObjectNode) parse("{'hostName': 'h1', 'ipAddr': '10.0.0.7', 'port': {'$': 8080},"

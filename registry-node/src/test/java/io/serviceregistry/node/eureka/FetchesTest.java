@@ -37,7 +37,7 @@ import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 
-/** What readers of the Eureka door get. */
+/** Tests the read endpoints of the Eureka API. */
 class FetchesTest {
     @AutoClose
     private final TestedEureka door = new TestedEureka();

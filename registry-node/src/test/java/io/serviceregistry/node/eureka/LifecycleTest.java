@@ -29,7 +29,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** What writes through the Eureka door do. */
+/** Tests the write endpoints of the Eureka API. */
 class LifecycleTest {
     @AutoClose
     private final TestedEureka door = new TestedEureka();
@@ -126,7 +126,7 @@ class LifecycleTest {
         assertThat(client.status("PUT", "/apps/ORDERS/silent?lastDirtyTimestamp=101"))
                 .isEqualTo(404);
         assertThat(door.revision()).isEqualTo(revision);
-        door.advance(179_000); // just short of twice the default duration
+        door.advance(179_000); // just under twice the default lease duration
         door.node.log.change(LoggedRegistry::expireAll);
         assertThat(client.get("/apps").all("instanceId")).containsExactly("a");
         for (String call :
@@ -196,7 +196,8 @@ class LifecycleTest {
         assertThat(door.stored("orders/a").status()).isEqualTo(Status.OUT_OF_SERVICE);
         client.status("DELETE", "/apps/ORDERS/a");
         client.register("ORDERS/a", "");
-        client.register("ORDERS/a", "'status': 'OUT_OF_SERVICE'"); // as at Eureka, only an override says that
+        // ignored, as in Eureka: only an override sets this status
+        client.register("ORDERS/a", "'status': 'OUT_OF_SERVICE'");
         assertThat(door.shown("ORDERS/a")).isEqualTo("UP UNKNOWN");
     }
 

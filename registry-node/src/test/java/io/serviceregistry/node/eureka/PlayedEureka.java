@@ -18,21 +18,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.UnaryOperator;
 
-/** A Eureka server as its peers meet it, behind a password. Instances are kept by their ids. */
+/** A fake Eureka server that implements the password-protected peer replication API. Stores instances by id. */
 public final class PlayedEureka implements AutoCloseable {
     public final Map<String, JsonNode> instances = new ConcurrentHashMap<>();
     public volatile boolean away;
 
-    /** A batch with this text in it is answered 400. */
+    /** A replication batch that contains this text gets status 400. */
     volatile String unreadable = "\0";
 
-    /** A batch with this text in it takes effect, and is answered 504. */
+    /** A replication batch that contains this text is applied, but gets status 504. */
     volatile String slow = "\0";
 
-    /** By instance id alone, as in a real server. */
+    /** The status overrides, keyed by instance id alone as in a real Eureka server. */
     final Map<String, String> overrides = new ConcurrentHashMap<>();
 
-    /** The status of each {@code APP/id}, after the overrides were applied. */
+    /** The status of each {@code APP/id}, with overrides applied. */
     final Map<String, String> statuses = new ConcurrentHashMap<>();
 
     private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
@@ -57,14 +57,14 @@ public final class PlayedEureka implements AutoCloseable {
         return "http://ana:p%40ss@localhost:" + server.getAddress().getPort() + "/eureka/";
     }
 
-    /** Has an instance whose client keeps it alive. */
+    /** Adds an instance whose lease never expires. */
     public void has(String path, String fields) {
         ObjectNode instance = EurekaClient.instance(path, fields);
         instance.putObject("leaseInfo").put("durationInSecs", 3_600).put("lastRenewalTimestamp", Long.MAX_VALUE / 2);
         instances.put(instance.path("instanceId").asText(), instance);
     }
 
-    /** Those since this was asked last, as action and id. */
+    /** Returns the replication calls received since the previous invocation, each as an action and an instance id. */
     List<String> calls() {
         List<String> since = new ArrayList<>();
         calls.drainTo(since);

@@ -18,7 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests that real clients sent to a real Eureka server get its answers here. The recordings are in {@code resources/eureka}. */
+/**
+ * Replays requests that real clients sent to a real Eureka server, and compares the responses with the recorded ones in
+ * {@code resources/eureka}.
+ */
 class RecordingsTest {
     @AutoClose
     private final TestedEureka door = new TestedEureka();
@@ -132,7 +135,7 @@ class RecordingsTest {
         }
     }
 
-    /** Without the server's own times and counts, and its order of applications. */
+    /** Parses a response for comparison, ignoring server-assigned timestamps and versions, and the order of applications. */
     private static JsonNode comparable(String text) {
         JsonNode json = EurekaClient.parse(text.replace("\"@class\": \"java.util.Collections$EmptyMap\"", "")
                 .replaceAll("((?<!Dirty)Timestamp|versions__delta)\": ?(\"?)\\d+", "$1\":$2" + "0"));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The registry as a peer of a Eureka server, turn by turn. */
+/** Tests the registry as a replication peer of a Eureka server, round by round. */
 class ReplicationTest {
     @AutoClose
     private final TestedEureka door = new TestedEureka();
@@ -283,7 +283,7 @@ class ReplicationTest {
         return batch(calls).all("statusCode");
     }
 
-    /** Each call is an action, an id and a timestamp. */
+    /** Sends a replication batch to the registry. Each call is an action, an instance id and a timestamp, separated by spaces. */
     private Answer batch(String... calls) {
         List<JsonNode> list = Stream.of(calls)
                 .map(call -> call.split(" ", 3))

@@ -22,7 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** The Eureka door on a loopback socket, before a log of one node. */
+/** Runs the Eureka API on a loopback socket over a single-node log. */
 final class TestedEureka implements AutoCloseable {
     final TestedDoor node;
     final LocalSide local;
@@ -48,12 +48,12 @@ final class TestedEureka implements AutoCloseable {
         } catch (Exception e) {
             throw new AssertionError(e);
         }
-        node.clock.advance(Duration.ofDays(1)); // it begins before 1970
+        node.clock.advance(Duration.ofDays(1)); // the manual clock starts before 1970
         client = new EurekaClient(origin() + "/eureka");
         apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
     }
 
-    /** Of another door. */
+    /** Returns an instance that is not registered through the Eureka API. */
     static InstanceSpec.Builder spec(String path) {
         return InstanceSpec.builder(Fixtures.key(path)).endpoints(List.of(new Endpoint("", "http://10.0.0.8:80")));
     }
@@ -70,7 +70,7 @@ final class TestedEureka implements AutoCloseable {
         apply(Fixtures.register(spec.build()));
     }
 
-    /** Lets registry time pass, without an expiry. The node loses its history by it. */
+    /** Advances registry time without expiring leases. This also clears the node's change history. */
     void advance(long millis) {
         node.log.change(registry -> registry.advance(millis));
     }
@@ -87,7 +87,7 @@ final class TestedEureka implements AutoCloseable {
         return node.log.views().current().image().revision();
     }
 
-    /** Status and override, as clients read them. */
+    /** Returns the status and overridden status of an instance as Eureka clients see them. */
     String shown(String path) {
         JsonNode instance = client.get("/apps/" + path).json().path("instance");
         return instance.path("status").asText()
