@@ -46,7 +46,7 @@ record AgentQueries(Catalogs catalogs, Answers answers, Shapes shapes) {
 
     CompletableFuture<HttpResponse> service(Call call) {
         if (!call.parameter("hash").isEmpty()) {
-            throw Refusal.invalid("Waiting by ?hash is not served by this registry");
+            throw Refusal.invalid("Blocking queries with ?hash are not supported by this registry");
         }
         return answer(call, seen -> {
             ObjectNode service = shapes.service(seen.catalog(), one(call, seen));

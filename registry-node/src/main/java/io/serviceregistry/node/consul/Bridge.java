@@ -102,7 +102,7 @@ final class Bridge {
                 return;
             }
         } catch (IOException | ExecutionException | RuntimeException e) {
-            say(LOG::warn, "The bridge to Consul stands still, and all copies stay: " + Failures.cause(e));
+            say(LOG::warn, "Failed to synchronize with Consul; keeping all copied instances: " + Failures.cause(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -136,7 +136,7 @@ final class Bridge {
         if (troubles.isEmpty()) {
             say(LOG::info, "The bridge to Consul has copied both catalogs");
         } else {
-            say(LOG::warn, "The bridge to Consul leaves out " + troubles.size() + ", such as " + troubles.get(0));
+            say(LOG::warn, "The bridge to Consul skipped " + troubles.size() + " entries, such as " + troubles.get(0));
         }
     }
 
@@ -191,7 +191,7 @@ final class Bridge {
         if (missesNothing || clock.monotonicNanos() - sinceNanos >= REFILL.toNanos()) {
             put("catalog/register", node, Export.node(node, "registry.invalid", clusterId));
         } else {
-            troubles.add("removals, until Consul's agents have filled its catalog again");
+            troubles.add("removals, which are deferred until Consul's agents have refilled its catalog");
         }
         return false;
     }
@@ -230,7 +230,7 @@ final class Bridge {
             used.add(export.place().node());
             if (foreign.contains(export.place().node())) {
                 troubles.add(
-                        listing.key() + ": Consul has a node " + export.place().node() + " of its own");
+                        listing.key() + ": the node name " + export.place().node() + " is already in use in Consul");
             } else if (!Export.stamp(export.body()).equals(left.remove(export.place()))) {
                 put("catalog/register", listing.key(), export.body());
             }
@@ -268,7 +268,7 @@ final class Bridge {
 
     private void requireLead() throws IOException {
         if (!leads.getAsBoolean() || Thread.currentThread().isInterrupted()) {
-            throw new IOException("this node leads no longer");
+            throw new IOException("this node is no longer the leader");
         }
     }
 

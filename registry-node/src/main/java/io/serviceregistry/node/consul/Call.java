@@ -102,7 +102,7 @@ record Call(
         return wait.thenRunAsync(
                 () -> {
                     if (context.log().isComplete()) {
-                        throw new Refusal(499, "The caller has gone");
+                        throw new Refusal(499, "The client closed the request");
                     }
                 },
                 loop);

@@ -99,7 +99,7 @@ final class Catalogs {
             advance(reads.current(), true).or(this::findCurrent).ifPresent(waits::wake);
         } catch (RuntimeException e) {
             if (current != null && !(e instanceof NotServingException)) {
-                LOG.error("The index for Consul's clients failed, and is made anew", e);
+                LOG.error("Failed to update the catalog index of the Consul API; rebuilding it", e);
             }
             current = null;
             waits.wakeAll();

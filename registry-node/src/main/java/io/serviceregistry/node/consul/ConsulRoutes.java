@@ -114,7 +114,7 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
     /** Returns the error for an unsupported path. Avoids status 405, whose body python-consul tries to parse as JSON. */
     private static Refusal unserved(HttpMethod method, String path) {
         return new Refusal(
-                method == HttpMethod.GET ? 404 : 400, Quoted.of("/v1/" + path) + " is not served by this registry");
+                method == HttpMethod.GET ? 404 : 400, Quoted.of("/v1/" + path) + " is not supported by this registry");
     }
 
     /** Identifies the caller by its token. A blank {@code token} parameter counts as absent, because clients without a token send one. */
@@ -138,7 +138,7 @@ record ConsulRoutes(List<Operation> operations, String datacenter) implements Ht
         requireDatacenter(call.parameter("dc"), datacenter);
         for (String parameter : List.of("ns", "partition", "peer")) {
             if (!call.parameters(parameter).stream().allMatch("default"::equals)) {
-                throw Refusal.invalid('?' + parameter + " is not served by this registry");
+                throw Refusal.invalid('?' + parameter + " is not supported by this registry");
             }
         }
     }

@@ -48,7 +48,7 @@ record Definition(
                 .toList();
         if (types.size() != 1) {
             throw Refusal.invalid(
-                    "Invalid check: one of TTL, HTTP, TCP and GRPC is expected; other kinds are not served");
+                    "Invalid check: one of TTL, HTTP, TCP and GRPC is expected; other kinds are not supported");
         }
         String type = types.get(0);
         Probed probed = type.equals(Document.Label.TTL) ? null : Probed.read(type, check, agent);
@@ -86,7 +86,7 @@ record Definition(
     static Definition stated(Fields check) {
         String id = check.text("CheckID", check.text("Name"));
         if (id.isEmpty() || check.text("ServiceID").isEmpty()) {
-            throw Refusal.invalid("Invalid check: CheckID and ServiceID are expected; checks of nodes are not served");
+            throw Refusal.invalid("Invalid check: CheckID and ServiceID are expected; node checks are not supported");
         }
         return stated(
                 new Document.Label(id, check.text("Name"), check.text("Notes"), "", true),

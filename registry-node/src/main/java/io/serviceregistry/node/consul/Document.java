@@ -128,7 +128,7 @@ record Document(
             try {
                 return JSON.readValue(spec.origin().document(), Document.class);
             } catch (JsonProcessingException e) {
-                throw new IllegalStateException("the document of " + spec.key() + " was not written by this door", e);
+                throw new IllegalStateException("invalid Consul origin document of " + spec.key(), e);
             }
         }
         Optional<EndpointUri> first = spec.endpoints().stream().findFirst().map(each -> EndpointUri.of(each.uri()));

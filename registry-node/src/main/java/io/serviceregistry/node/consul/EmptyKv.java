@@ -38,7 +38,7 @@ record EmptyKv(Catalogs catalogs, Queries queries, RateLimitedLog log) implement
         return catalogs.read(call.caller(), Catalogs.LOCAL, Need.ANY_GRANT).thenApply(seen -> {
             warn(call, "was rejected");
             throw Refusal.invalid(Quoted.of("/v1/" + call.route() + call.name())
-                    + " is not served: this registry has no KV store, sessions or events without consul.bridge");
+                    + " is not supported: this registry has no KV store, sessions or events without consul.bridge");
         });
     }
 

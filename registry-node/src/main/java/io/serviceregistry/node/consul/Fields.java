@@ -110,7 +110,7 @@ final class Fields {
                 .forEach(read::add);
         fields.forEach((name, field) -> {
             if (!read.contains(name) && says(field.getValue())) {
-                throw Refusal.invalid("The field " + Quoted.of(field.getKey()) + " is not served by this registry");
+                throw Refusal.invalid("The field " + Quoted.of(field.getKey()) + " is not supported by this registry");
             }
         });
     }

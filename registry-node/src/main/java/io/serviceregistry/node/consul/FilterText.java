@@ -58,7 +58,7 @@ final class FilterText {
             return row -> true;
         }
         FilterText reader = new FilterText(text, selectors);
-        reader.require(reader.tokens.size() <= MAX_TOKENS, "at most " + MAX_TOKENS + " words");
+        reader.require(reader.tokens.size() <= MAX_TOKENS, "at most " + MAX_TOKENS + " tokens");
         Predicate<JsonNode> filter = reader.any();
         reader.require(reader.next == reader.tokens.size(), "and, or, or the end");
         return filter;
@@ -114,7 +114,7 @@ final class FilterText {
     }
 
     private List<String> selector() {
-        require(selectors.matcher(peek(0)).matches(), "a selector that is served for this path");
+        require(selectors.matcher(peek(0)).matches(), "a selector that this endpoint supports");
         List<String> path = new ArrayList<>(List.of(value().split("\\.", -1)));
         if (take("[")) {
             path.add(value());
@@ -125,7 +125,7 @@ final class FilterText {
 
     private String value() {
         Matcher value = VALUE.matcher(peek(0));
-        require(value.matches(), "a word, or a text in quotes without a backslash");
+        require(value.matches(), "a word, or a quoted string without backslashes");
         next++;
         return value.group(value.group(1) == null ? 2 : 1);
     }

@@ -77,7 +77,7 @@ record Heartbeats(Attempts attempts, Registrations registrations) {
         if (check == null) {
             if (status != CheckStatus.PASSING) {
                 throw Refusal.invalid("The checks of " + Quoted.of(listing.id())
-                        + " were set through another door: only pass is served");
+                        + " were defined through another API: only the status passing is supported");
             }
             return completedFuture(true);
         }

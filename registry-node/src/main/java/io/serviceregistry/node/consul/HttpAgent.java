@@ -28,7 +28,7 @@ record HttpAgent(ServerUrl url) implements RemoteAgent {
         JsonNode json = JSON.readTree(body(connection));
         String index = connection.getHeaderField("X-Consul-Index");
         if (index == null) {
-            throw new IOException("the answer has no X-Consul-Index, so it is not Consul's");
+            throw new IOException("the response has no X-Consul-Index header, so the server is not Consul");
         }
         return new Answer(json, index);
     }
@@ -61,10 +61,10 @@ record HttpAgent(ServerUrl url) implements RemoteAgent {
         try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
             byte[] body = in == null ? new byte[0] : in.readNBytes(MAX_BYTES + 1);
             if (status != 200) {
-                throw new Refusal(status, "Consul answers " + status + ' ' + Quoted.of(new String(body, UTF_8)));
+                throw new Refusal(status, "Consul returned " + status + ' ' + Quoted.of(new String(body, UTF_8)));
             }
             if (body.length > MAX_BYTES) {
-                throw Refusal.invalid("an answer has more than " + MAX_BYTES + " bytes");
+                throw Refusal.invalid("the response exceeds " + MAX_BYTES + " bytes");
             }
             return body;
         }

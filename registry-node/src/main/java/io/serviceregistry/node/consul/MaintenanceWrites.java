@@ -41,8 +41,8 @@ record MaintenanceWrites(Attempts attempts, Registrations registrations, Adminis
         return attempts.write(call, seen -> {
             List<Listing> listings = seen.wholeNode(call, call.node().name()).toList();
             if (listings.isEmpty() && !reason.isEmpty()) {
-                throw Refusal.invalid(
-                        "The node " + Quoted.of(call.node().name()) + " has no service; its maintenance is not served");
+                throw Refusal.invalid("The node " + Quoted.of(call.node().name())
+                        + " has no services; maintenance of an empty node is not supported");
             }
             return Attempts.each(
                     listings.stream(),

@@ -95,7 +95,7 @@ record Probed(String target, Probe probe) {
         int failures = Math.max(1, check.number("FailuresBeforeCritical", 1));
         if (check.has("FailuresBeforeWarning") && check.number("FailuresBeforeWarning", 0) != failures) {
             throw Refusal.invalid(
-                    "Invalid check: a FailuresBeforeWarning other than FailuresBeforeCritical is not served");
+                    "Invalid check: a FailuresBeforeWarning other than FailuresBeforeCritical is not supported");
         }
         long interval = Math.max(MIN_INTERVAL_MILLIS, Math.min(MAX_INTERVAL_MILLIS, check.millis("Interval")));
         long timeout = check.millis("Timeout");

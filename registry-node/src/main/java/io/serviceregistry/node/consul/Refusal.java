@@ -71,7 +71,7 @@ final class Refusal extends RuntimeException {
             }
         }
         if (cause instanceof RejectedExecutionException) {
-            return new Refusal(429, "As many requests wait as may, or the node is stopping");
+            return new Refusal(429, "Too many pending requests, or the node is stopping");
         }
         if (cause instanceof NoQuorumException
                 || (cause instanceof NotProposedException not

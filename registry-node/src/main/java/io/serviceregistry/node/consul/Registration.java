@@ -39,7 +39,7 @@ record Registration(
     static Registration ofAgent(Document.Node node, Fields body) {
         if (body.text("Name").isEmpty() && (body.has("Service") || body.has("Services"))) {
             throw Refusal.invalid(
-                    "Missing service name: send the service itself, without the wrapper of an agent's file");
+                    "Missing service name: send the service itself, not the wrapper of an agent config file");
         }
         Registration bare = read(node, body.text("Name"), body);
         List<Fields> given = checksOf(body);
@@ -61,7 +61,7 @@ record Registration(
         requireFitForAPath("Name", name);
         if (Stream.of("Kind", "Connect", "Proxy").anyMatch(body::has)
                 || body.object("Connect").names("SidecarService")) {
-            throw Refusal.invalid("Connect is not served by this registry");
+            throw Refusal.invalid("Connect is not supported by this registry");
         }
         Fields weights = body.object("Weights");
         Document.Service service = new Document.Service(
@@ -81,7 +81,8 @@ record Registration(
     static Registration of(Listing listing) {
         Document document = listing.document();
         if (!listing.isOfThisDoor() || document.copied()) {
-            throw Refusal.invalid("The checks of " + Quoted.of(listing.id()) + " are defined where it was registered");
+            throw Refusal.invalid("The checks of " + Quoted.of(listing.id())
+                    + " can only be changed through the API or Consul cluster where it was registered");
         }
         return new Registration(
                 document.node(),
@@ -102,7 +103,7 @@ record Registration(
                 || id.chars().anyMatch(Character::isISOControl)
                 || !UTF_8.newEncoder().canEncode(id)) {
             throw Refusal.invalid("Invalid " + field + ": " + Quoted.of(id)
-                    + " (expected: no slash at its end, no blanks around it, no control characters)");
+                    + " (expected: no trailing slash, surrounding whitespace or control characters)");
         }
     }
 
@@ -183,7 +184,7 @@ record Registration(
         metadata.keySet().removeAll(extraMeta.keySet());
         Document document = new Document(node, service, labels(), maintenance, copied, extraMeta);
         if (document.checks().stream().map(Document.Label::id).distinct().count() < checks.size()) {
-            throw Refusal.invalid("Invalid check: two checks have one CheckID");
+            throw Refusal.invalid("Invalid check: two checks have the same CheckID");
         }
         String primary = primary(document.host());
         List<Endpoint> endpoints = new ArrayList<>(List.of(new Endpoint("", primary)));

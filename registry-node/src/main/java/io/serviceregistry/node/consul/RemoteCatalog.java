@@ -30,7 +30,7 @@ record RemoteCatalog(
         // If the token lacks permissions, Consul returns an empty catalog and no error.
         if (!names.has(CatalogQueries.CONSUL)) {
             throw new IOException(
-                    "its catalog lacks the service consul (expected: a token that reads all services and nodes)");
+                    "the catalog lacks the service consul (expected: a token that can read all services and nodes)");
         }
         RemoteCatalog catalog =
                 new RemoteCatalog(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), new HashSet<>());
@@ -51,7 +51,7 @@ record RemoteCatalog(
                             "health/service/" + URLEncoder.encode(name, UTF_8).replace("+", "%20"))
                     .json();
             if (!entries.isArray()) {
-                throw Refusal.invalid("its instances are no list");
+                throw Refusal.invalid("the response is not a list of instances");
             }
             entries.forEach(entry -> add(name, entry, clusterId));
         } catch (Refusal e) {

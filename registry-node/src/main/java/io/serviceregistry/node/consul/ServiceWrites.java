@@ -50,7 +50,7 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
         String serviceId = body.text("ServiceID");
         if (name.isEmpty() || serviceId.isEmpty()) {
             throw Refusal.invalid(
-                    name.isEmpty() ? "Missing check name" : "Missing ServiceID: checks of nodes are not served");
+                    name.isEmpty() ? "Missing check name" : "Missing ServiceID: node checks are not supported");
         }
         Definition check = Definition.read(body, name, name, call.node().address(), true);
         return attempts.write(
@@ -81,8 +81,7 @@ record ServiceWrites(Attempts attempts, Registrations registrations, ConsulConfi
                 .distinct()
                 .toList();
         if (ids.size() != 1) {
-            throw Refusal.invalid(
-                    "One service, or checks of one, are expected: nodes without a service are not served");
+            throw Refusal.invalid("One service or its checks must be given: nodes without a service are not supported");
         }
         if (service.isEmpty()) {
             return attempts.write(call, seen -> addChecks(call, seen, service(seen, node, ids.get(0)), checks));

@@ -62,7 +62,7 @@ final class Waits {
     }
 
     private Refusal full() {
-        return new Refusal(429, "As many blocking queries wait at this node as may: " + max);
+        return new Refusal(429, "Too many blocking queries on this node; the limit is " + max);
     }
 
     void wake(Catalog catalog) {

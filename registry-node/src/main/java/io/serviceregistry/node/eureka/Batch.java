@@ -39,7 +39,7 @@ final class Batch {
         if (!calls.isArray() || calls.size() > MAX_CALLS) {
             throw InvalidFieldException.noting(
                     LIST,
-                    calls.isArray() ? calls.size() + " calls" : "no list",
+                    calls.isArray() ? calls.size() + " calls" : "not a list",
                     "a list of at most " + MAX_CALLS + " calls");
         }
         Map<String, CompletableFuture<?>> lastById = new HashMap<>();

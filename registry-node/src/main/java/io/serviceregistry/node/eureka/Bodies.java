@@ -56,11 +56,11 @@ final class Bodies {
         try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(body))) {
             byte[] bytes = gzip.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes) {
-                throw InvalidFieldException.noting("body", "more than that", rule);
+                throw InvalidFieldException.noting("body", "too large after decompression", rule);
             }
             return bytes;
         } catch (IOException | StackOverflowError e) { // Java 17 recurses for each empty gzip member
-            throw InvalidFieldException.noting("body", "cannot be unpacked", rule);
+            throw InvalidFieldException.noting("body", "cannot be decompressed", rule);
         }
     }
 }

@@ -120,7 +120,7 @@ final class EurekaMapper {
         try {
             return (ObjectNode) JSON.readTree(spec.origin().document());
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("the origin of " + spec.key() + " is not what this door wrote", e);
+            throw new IllegalStateException("invalid Eureka origin document of " + spec.key(), e);
         }
     }
 

@@ -84,7 +84,7 @@ record EurekaPeer(ServerUrl url) {
                     .forEach(each -> statuses.add(each.path("statusCode").asInt()));
         }
         if (statuses.size() != calls.size()) {
-            throw new IOException("it answered " + statuses.size() + " of " + calls.size() + " calls");
+            throw new IOException("the response has results for " + statuses.size() + " of " + calls.size() + " calls");
         }
         return statuses;
     }
@@ -124,7 +124,7 @@ record EurekaPeer(ServerUrl url) {
         int status = connection.getResponseCode();
         if (status != HttpURLConnection.HTTP_OK) {
             connection.disconnect();
-            throw new IOException(connection.getURL().getPath() + " answered " + status);
+            throw new IOException(connection.getURL().getPath() + " returned status " + status);
         }
         InputStream body = connection.getInputStream();
         return "gzip".equalsIgnoreCase(connection.getContentEncoding()) ? new GZIPInputStream(body) : body;

@@ -82,7 +82,8 @@ final class Fetches {
     private static AggregatedHttpResponse unavailable(Throwable cause) {
         if (cause instanceof TimeoutException) {
             return Answers.error(
-                    HttpStatus.SERVICE_UNAVAILABLE, "the answer was not made within " + MAX_WAIT.toSeconds() + " s");
+                    HttpStatus.SERVICE_UNAVAILABLE,
+                    "timed out building the response after " + MAX_WAIT.toSeconds() + " s");
         }
         return cause instanceof ResponseBudgetException || cause instanceof RejectedExecutionException
                 ? Answers.error(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(cause.getMessage()))

@@ -26,7 +26,7 @@ record Fields(JsonNode json) {
 
     String required(String name) {
         if (text(name).isEmpty()) {
-            throw InvalidFieldException.noting(name, "absent", "a text");
+            throw InvalidFieldException.noting(name, "absent", "a non-blank string");
         }
         return text(name);
     }

@@ -90,6 +90,6 @@ final class FirstCopy {
     }
 
     private static void leftOut(String id, RuntimeException why) {
-        LOG.warn("Instance {} of Eureka is not copied: {}", Quoted.of(id), why.getMessage());
+        LOG.warn("Failed to import instance {} from Eureka: {}", Quoted.of(id), why.getMessage());
     }
 }

@@ -80,7 +80,7 @@ final class Outbox {
                 note(listed, isDone(status) ? Registration.TAKEN : Registration.REFUSED, ids.overriddenWith(listed));
                 if (!isDone(status)) {
                     LOG.warn(
-                            "Eureka at {} refuses {} with {}",
+                            "Eureka at {} rejected the registration of {} with status {}",
                             peer.url(),
                             listed.instance().key(),
                             status);

@@ -74,7 +74,7 @@ final class PeerLink {
             attempt("Replication to", this::send);
         }
         if (term != 0 && !copied && local.clock().monotonicNanos() - copyAtNanos >= 0) {
-            attempt("The first copy from", this::copy);
+            attempt("Initial import from", this::copy);
             long nowNanos = local.clock().monotonicNanos();
             copyAtNanos = nowNanos + Math.min(nowNanos - termAtNanos, LONGEST_PAUSE.toNanos());
         }
@@ -109,9 +109,9 @@ final class PeerLink {
                 outbox == null ? outbox(LocalSide.former(view).values().stream().filter(Listed::isOwn)) : outbox;
         outbox = ofTheTerm;
         SharedIds ids = new SharedIds(all.values());
-        attempt("Handing overrides to", () -> ofTheTerm.handOverOverrides(all, ids));
-        attempt("Cancelling at", () -> ofTheTerm.cancelAllBut(all));
-        attempt("Renewing at", () -> ofTheTerm.renew(own));
+        attempt("Sending status overrides to", () -> ofTheTerm.handOverOverrides(all, ids));
+        attempt("Sending cancellations to", () -> ofTheTerm.cancelAllBut(all));
+        attempt("Sending heartbeats to", () -> ofTheTerm.renew(own));
         ofTheTerm.register(own, ids);
     }
 
@@ -122,7 +122,7 @@ final class PeerLink {
     private void copy() throws IOException {
         new FirstCopy(local).from(peer);
         copied = true;
-        LOG.info("The instances of Eureka at {} are copied", peer.url());
+        LOG.info("Imported the instances of Eureka at {}", peer.url());
     }
 
     private interface Step {
@@ -134,12 +134,12 @@ final class PeerLink {
         try {
             step.run();
             if (failing.remove(what)) {
-                LOG.info("{} Eureka at {} works again", what, peer.url());
+                LOG.info("{} Eureka at {} has recovered", what, peer.url());
             }
         } catch (IOException | RuntimeException e) {
             if (!Thread.currentThread().isInterrupted() && failing.add(what)) {
                 LOG.warn(
-                        "{} Eureka at {} fails, and is tried again: {}",
+                        "{} Eureka at {} failed and will be retried: {}",
                         what,
                         peer.url(),
                         Quoted.message(Failures.cause(e).toString()));

@@ -130,7 +130,7 @@ class BridgeTest {
                 ServerUrl.parse("url", "http://:" + Gates.token("bridge") + "@127.0.0.1:" + here.http.port()));
         assertThat(RemoteCatalog.read(agent, "other").originals()).hasSize(2);
         assertThatThrownBy(() -> agent.put("catalog/deregister", Agent.json("{'Node':'host'}")))
-                .hasMessageStartingWith("Consul answers 403");
+                .hasMessageStartingWith("Consul returned 403");
     }
 
     /** An in-memory Consul whose only service with instances is {@code web}. */

@@ -57,7 +57,7 @@ class ConsulRightsTest {
         agent.node.operate(new SetOverride(OverrideScope.of(agent.spec("web").key()), Status.DRAINING, "", "", 0));
         agent.put("agent/service/maintenance/web?enable=false", web);
         assertThat(agent.instances("web").get(0).status())
-                .as("the operator's word stays")
+                .as("the operator's override remains")
                 .isEqualTo(EffectiveStatus.DRAINING);
         agent.put("agent/service/deregister/web", web);
     }

@@ -396,8 +396,8 @@ class ConsulWritesTest {
         REGISTER {'Name':'a','Tags':[1]}                      | 400 Request decode failed: Tags
         REGISTER {'Name':'a','Tags':['\\ud800']}              | 400
         REGISTER {'Name':'a','Chekc':{'TTL':'1s'}}            | 400 The field 'Chekc'
-        REGISTER {'Name':'a','Connect':{'Native':true}}       | 400 Connect is not served
-        REGISTER {'Name':'a','Connect':{'SidecarService':{}}} | 400 Connect is not served
+        REGISTER {'Name':'a','Connect':{'Native':true}}       | 400 Connect is not supported
+        REGISTER {'Name':'a','Connect':{'SidecarService':{}}} | 400 Connect is not supported
         CHECKS {'Args':['ls'],'Interval':'1s'}]}              | 400 Scripts are disabled
         CHECKS {'AliasService':'b'}]}                         | 400 Invalid check: one of
         CHECKS {'TTL':'10'}]}                                 | 400 Invalid TTL
@@ -427,12 +427,12 @@ class ConsulWritesTest {
         GET health/service/a?stale&consistent | 400 Cannot specify ?stale with ?consistent, conflicting semantics.
         GET health/service/a?filter=Nothing==1                | 400 Invalid filter
         GET health/service/a?dc=other                         | 500 No path to datacenter
-        GET health/service/a?ns=other                         | 400 ?ns is not served
+        GET health/service/a?ns=other                         | 400 ?ns is not supported
         GET /_node/a%20b/v1/agent/self                        | 400 Invalid node name
         GET kv/                                               | 400 Missing key name
-        PUT kv/a 1                                            | 400 '/v1/kv/a' is not served
-        PUT session/create                                    | 400 '/v1/session/create' is not served
-        GET connect/ca/roots                                  | 404 '/v1/connect/ca/roots' is not served
+        PUT kv/a 1                                            | 400 '/v1/kv/a' is not supported
+        PUT session/create                                    | 400 '/v1/session/create' is not supported
+        GET connect/ca/roots                                  | 404 '/v1/connect/ca/roots' is not supported
         """.replace("CHECKS ", "REGISTER {'Name':'a','Checks':[")
                 .replace("REGISTER", "PUT agent/service/register")
                 .lines()

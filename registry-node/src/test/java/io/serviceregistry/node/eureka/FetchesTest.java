@@ -224,7 +224,7 @@ class FetchesTest {
         assertThat(encoder.encode(all.kind(), all.find(door.local.view(), new Vips(0), new Summaries(0)), Format.JSON))
                 .hasSizeGreaterThan(4)
                 .filteredOn(part -> !before.contains(part))
-                .as("beginning, run and end")
+                .as("prefix, chunk and suffix")
                 .hasSize(3);
     }
 

@@ -237,7 +237,9 @@ class ReplicationTest {
 
         replicate("Heartbeat gone 100");
         peer.register("ORDERS/gone", echo);
-        assertThat(door.find("orders/gone")).as("its process lives at the peer").isPresent();
+        assertThat(door.find("orders/gone"))
+                .as("its client sends heartbeats to the peer")
+                .isPresent();
     }
 
     @Test
