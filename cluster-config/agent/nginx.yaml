@@ -1,4 +1,4 @@
-# The nginx of `docker compose --profile agent up --build`.
+# Registers the nginx container of `docker compose --profile agent up --build`.
 services:
   - service: nginx
     endpoint: http://nginx:80

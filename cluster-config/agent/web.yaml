@@ -1,4 +1,4 @@
-# A web server on this machine. reference.yaml has all keys.
+# A web server on this machine. reference.yaml describes all keys.
 services:
   - service: web
     endpoint: http://127.0.0.1:8080

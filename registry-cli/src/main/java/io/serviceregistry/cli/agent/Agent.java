@@ -27,9 +27,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The instances that an agent keeps. Sources say what they want at any time, and {@link #tick} tells the registry.
+ * Registers and health-checks instances on behalf of other processes. Definition files, Docker and the agent's API change the desired
+ * instances at any time, and {@link #tick} sends the changes to the registry.
  *
- * <p>Thread-safe. No method waits for the registry or for a check.
+ * <p>Thread-safe. No method waits for the registry or for a health check.
  */
 public final class Agent {
     private static final String API_PLACE = "request";
@@ -42,9 +43,9 @@ public final class Agent {
     private final Map<Source, Map<InstanceKey, Definition>> defined = new EnumMap<>(Source.class);
     private final Map<Source, Set<String>> mistakes = new EnumMap<>(Source.class);
     private final Map<InstanceKey, KeptInstance> kept = new TreeMap<>();
-    /** The bodies of the API's definitions, for a successor. */
+    /** The request bodies of the instances registered through the API, retained for the agent's state file. */
     private final Map<InstanceKey, String> apiEntries = new HashMap<>();
-    /** The state of a previous agent, until a source defines the instance. */
+    /** The saved state of the previous agent process, by instance. An entry is consumed when its instance is defined again. */
     private final Map<InstanceKey, SavedInstance> inherited = new HashMap<>();
 
     private final Set<CompletableFuture<Void>> deregistrations = ConcurrentHashMap.newKeySet();
@@ -52,17 +53,17 @@ public final class Agent {
     private boolean ending;
     private boolean handedOver;
 
-    /** What became of a change through the API. */
+    /** The result of a change requested through the agent's API. */
     public enum Verdict {
         ACCEPTED,
         UNKNOWN,
-        /** A file or a container defines the instance. */
+        /** Rejected because a file or a container defines the instance. */
         DEFINED_ELSEWHERE,
         FULL,
         ENDING
     }
 
-    /** An instance that leaves is DRAINING for the time of {@code drain} first. */
+    /** Creates an agent that reports a removed instance as DRAINING for the duration {@code drain} before deregistering it. */
     public Agent(RegistryClient client, Checker checker, Clock clock, Duration drain, Consumer<String> log) {
         this.client = client;
         this.checker = checker;
@@ -71,7 +72,7 @@ public final class Agent {
         this.log = log;
     }
 
-    /** Replaces all that a source has said. A mistake is logged once, for as long as it lasts. */
+    /** Replaces all instance definitions of a source. Each definition error is logged only once while it persists. */
     public synchronized void define(Source source, Definitions definitions) {
         if (handedOver) {
             return;
@@ -92,7 +93,7 @@ public final class Agent {
     }
 
     /**
-     * For the API. The same definition again changes nothing.
+     * Registers an instance through the agent's API. Repeating the same definition has no effect.
      *
      * @throws DefinitionException if the JSON entry is invalid
      */
@@ -117,7 +118,7 @@ public final class Agent {
         return Verdict.ACCEPTED;
     }
 
-    /** For the API. */
+    /** Drains and then deregisters an instance that was registered through the agent's API. */
     public synchronized Verdict deregister(InstanceKey key) {
         if (handedOver) {
             return Verdict.ENDING;
@@ -130,7 +131,7 @@ public final class Agent {
         return Verdict.ACCEPTED;
     }
 
-    /** Begins or ends the draining of an instance of any source. */
+    /** Starts or stops draining an instance, regardless of its source. */
     public synchronized Verdict drain(InstanceKey key, boolean drained) {
         if (handedOver) {
             return Verdict.ENDING;
@@ -143,7 +144,7 @@ public final class Agent {
         return Verdict.ACCEPTED;
     }
 
-    /** Takes the result of a check that the service reports itself. */
+    /** Records the result that a service reports for its own TTL check. */
     public synchronized Verdict report(InstanceKey key, Check report) {
         if (handedOver) {
             return Verdict.ENDING;
@@ -152,7 +153,7 @@ public final class Agent {
         return instance != null && instance.report(report, clock.monotonicNanos()) ? Verdict.ACCEPTED : Verdict.UNKNOWN;
     }
 
-    /** In the order of their keys. */
+    /** Returns the status of each instance of this agent, sorted by instance key. */
     public synchronized List<Standing> standings() {
         long nowNanos = clock.monotonicNanos();
         return kept.values().stream()
@@ -160,18 +161,18 @@ public final class Agent {
                 .toList();
     }
 
-    /** What is wrong with the sources now. */
+    /** Returns the current definition errors of all sources. */
     public synchronized List<String> mistakes() {
         return mistakes.values().stream().flatMap(Set::stream).sorted().toList();
     }
 
-    /** Lets all instances leave, and takes no more. */
+    /** Starts draining all instances for deregistration, and rejects new ones. */
     public synchronized void end() {
         ending = true;
         kept.values().forEach(instance -> instance.leave(clock.monotonicNanos()));
     }
 
-    /** Continues from the state of a previous agent. Call it before any source defines instances. */
+    /** Restores the state saved by the previous agent process. Must be called before any source defines instances. */
     public synchronized void takeOver(List<SavedInstance> saved) {
         inheritedNanos = clock.monotonicNanos();
         for (SavedInstance instance : saved) {
@@ -186,7 +187,10 @@ public final class Agent {
         }
     }
 
-    /** Ends without deregistering, and returns the state for a successor. Do not call {@link #tick} or close the client afterwards. */
+    /**
+     * Stops the agent without deregistering its instances, and returns the state for the next agent process. Do not call {@link #tick} or
+     * close the client afterwards.
+     */
     public synchronized List<SavedInstance> handOver() {
         ending = true;
         handedOver = true;
@@ -202,7 +206,10 @@ public final class Agent {
         return saved;
     }
 
-    /** Renews all leases, which gives a successor a whole TTL; completes when that and all pending deregistrations are done. */
+    /**
+     * Renews all leases, so that the next agent process has a full TTL to start. The future completes when the renewals and all pending
+     * deregistrations are done.
+     */
     public synchronized CompletableFuture<Void> flush() {
         List<Long> leases = kept.values().stream()
                 .flatMap(instance -> instance.leaseIds().stream())
@@ -215,7 +222,7 @@ public final class Agent {
         return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Does what is due; false once the last instance has left after {@link #end}. */
+    /** Runs one reconciliation step for each instance. Returns false once all instances are removed after {@link #end}. */
     public synchronized boolean tick() {
         long nowNanos = clock.monotonicNanos();
         if (nowNanos - inheritedNanos > StateFile.MAX_AGE.toNanos()) {

@@ -8,15 +8,18 @@ import io.serviceregistry.client.ReportedStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** One registration of a {@link Claim}, and what it has been told. */
+/** One registration made by a {@link Claim}, with the instance spec that was last sent to the registry. */
 final class Attempt {
-    /** An output with a time or a count in it must not cost a write, and wake all watchers, at each probe. */
+    /**
+     * Minimum interval between updates that change only the output of a health check. Otherwise an output that contains a time or a count
+     * would cause a write, and wake all watchers, at every probe.
+     */
     private static final long OUTPUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     final Registration registration;
     final long beganNanos;
     private InstanceSpec told;
-    /** One at a time: the client remembers each until it is answered, and an outage may be long. */
+    /** The update in flight. Only one is sent at a time, because the client retains each until it completes and an outage may be long. */
     private CompletableFuture<?> update = CompletableFuture.completedFuture(null);
 
     private long toldNanos;
@@ -28,7 +31,7 @@ final class Attempt {
         this.toldNanos = nowNanos;
     }
 
-    /** Tells what an update can change; the client sends only what differs. */
+    /** Updates the checks, status, metadata and weight of the instance. The client sends only the fields that changed. */
     void tell(InstanceSpec wanted, long nowNanos) {
         if (wanted.equals(told) || !update.isDone() || registration.state().isFinal()) {
             return;
@@ -44,7 +47,7 @@ final class Attempt {
         }
     }
 
-    /** Whether the registry has confirmed that it drains. */
+    /** Returns true if the update that sets the status DRAINING has completed. */
     boolean isDraining() {
         return told.status() == ReportedStatus.DRAINING && update.isDone();
     }
@@ -57,12 +60,12 @@ final class Attempt {
                 && wanted.lease().equals(registered.lease());
     }
 
-    /** Deregisters by its lease, so a successor stays. */
+    /** Deregisters the instance by lease id, so that a newer registration of the same instance is not affected. */
     CompletableFuture<Void> close() {
         return registration.closeAsync();
     }
 
-    /** But for the lack of one: a first result is news, whatever its status. */
+    /** Removes the check outputs for comparison. Keeps the "no result" output, so that a first result always counts as a change. */
     private static InstanceSpec withoutOutputs(InstanceSpec spec) {
         return spec.withChecks(spec.checks().stream()
                 .map(check -> check.output().equals(InstanceChecks.NO_RESULT)

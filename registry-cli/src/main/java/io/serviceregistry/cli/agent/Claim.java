@@ -18,20 +18,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An agent's hold on one instance in the registry, over as many registrations as that takes.
+ * Keeps one instance of the agent registered with its desired spec, registering it again when necessary.
  *
- * <p>What no update can change takes a new registration, which replaces the former without a gap. Only one is underway at a time, or
- * the older might arrive last. An instance that somebody else has taken over is left to him, and claimed again once it is gone.
+ * <p>A change that an update cannot express requires a new registration, which replaces the previous one without a gap. Only one
+ * registration is in flight at a time, because otherwise the older one might arrive last. If another client takes over the instance id, the
+ * instance is registered again only after that client's registration is gone.
  *
- * <p>For one thread at a time; never blocks.
+ * <p>Not thread-safe. Never blocks.
  */
 final class Claim {
     private static final RegistrationOptions OPTIONS =
-            RegistrationOptions.DEFAULT.keptOnExit(); // the agent drains first
+            RegistrationOptions.DEFAULT.keptOnExit(); // the agent drains before it deregisters
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final RegistryClient client;
-    /** Renewed, and told of checks, until a successor is registered. */
+    /** The active registration. It is renewed and receives check results until its replacement is registered. */
     private Attempt current;
 
     private @Nullable Attempt successor;
@@ -43,7 +44,7 @@ final class Claim {
         this.current = new Attempt(client.keepRegistered(spec, OPTIONS), nowNanos);
     }
 
-    /** Takes the next step towards this spec, if one is due. */
+    /** Takes the next step, if one is due, to make the registered instance match the given spec. */
     void pursue(InstanceSpec wanted, long nowNanos) {
         Attempt latest = successor == null ? current : successor;
         RegistrationState state = latest.registration.state();
@@ -57,7 +58,7 @@ final class Claim {
             }
         } else if (state instanceof RegistrationState.Rejected) {
             if (!latest.canUpdateTo(wanted) || current.registration.state().isFinal()) {
-                successor = null; // until then, asking again would get the same answer
+                successor = null; // a retry is pointless until the spec changes
             }
         } else if (!(state instanceof RegistrationState.Registering)) {
             var unused = current.close();
@@ -71,7 +72,7 @@ final class Claim {
         return current.isDraining();
     }
 
-    /** Whether closing now might leave the instance behind: the client tries to deregister for seconds only. */
+    /** Returns true if closing now might leave the instance registered, because the client retries a deregistration for only seconds. */
     boolean awaitsRegistry() {
         RegistrationState state = current.registration.state();
         return current.registration.refusal().isEmpty()
@@ -79,17 +80,17 @@ final class Claim {
                         || (state instanceof RegistrationState.Registered && !isDraining()));
     }
 
-    /** How it stood at the last step, for people. */
+    /** Returns a human-readable description of the registration state as of the last reconciliation step. */
     String words() {
         return words;
     }
 
-    /** Begins to deregister; closing the client waits for that too. */
+    /** Starts deregistering the instance. Closing the client also waits for the deregistration. */
     CompletableFuture<Void> close() {
         return successor == null ? current.close() : CompletableFuture.allOf(current.close(), successor.close());
     }
 
-    /** Returns the leases that the registry has confirmed. */
+    /** Returns the ids of the leases that the registry has granted. */
     List<Long> leaseIds() {
         return Stream.concat(Stream.of(current), Stream.ofNullable(successor))
                 .map(attempt -> attempt.registration.state())
@@ -120,7 +121,7 @@ final class Claim {
         explained = overdue && state instanceof RegistrationState.Registering;
     }
 
-    /** The client says why it is not registered only to somebody who has waited in vain. */
+    /** Gets the reason why a registration is still pending. The client exposes it only in the exception of a wait that times out. */
     private void explain(Registration registration) {
         try {
             registration.awaitRegistered(Duration.ZERO);

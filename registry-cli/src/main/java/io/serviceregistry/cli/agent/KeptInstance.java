@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One instance of an agent, from its definition until it has drained. For one thread at a time; never blocks. */
+/** One instance managed by the agent, from its definition until it has drained. Not thread-safe. Never blocks. */
 final class KeptInstance {
-    /** How long leaving waits for the registry to confirm the draining, before the time of draining counts all the same. */
+    /** Maximum time to wait for the registry to confirm the status DRAINING. After it, the drain period starts anyway. */
     private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final RegistryClient client;
@@ -39,7 +39,7 @@ final class KeptInstance {
         this.log = log;
     }
 
-    /** Starts its checks, from the state that a previous agent saved if there is one; also calls back one that is leaving. */
+    /** Applies a definition and starts its checks, from the previous agent's saved state if there is one. Cancels a pending removal. */
     void define(Definition next, @Nullable SavedInstance saved, long nowNanos) {
         definition = next;
         wanted = next.spec();
@@ -71,7 +71,7 @@ final class KeptInstance {
     void leave(long nowNanos) {
         if (!leaving) {
             leaving = true;
-            drained = false; // whoever defines it again begins anew
+            drained = false; // a later redefinition starts undrained
             drainsFromNanos = nowNanos + CONFIRM_NANOS;
             say("draining");
         }
@@ -85,7 +85,7 @@ final class KeptInstance {
         return new Standing(wanted(nowNanos), definition.place(), registration);
     }
 
-    /** Tells the registry and the log what is new. */
+    /** Sends any changes of the instance to the registry and logs them. */
     void tick(long nowNanos) {
         if (leaving ? claim == null : (!drained && checks.awaitsFirstResult(nowNanos))) {
             return;
@@ -122,7 +122,7 @@ final class KeptInstance {
         return claim.close();
     }
 
-    /** The same object while nothing changes, which makes most ticks cheap. */
+    /** Returns the desired spec with the latest check results. Reuses the same object while nothing changes, so most ticks are cheap. */
     private InstanceSpec wanted(long nowNanos) {
         List<Check> results = checks.results(nowNanos);
         ReportedStatus status = drained || leaving ? ReportedStatus.DRAINING : ReportedStatus.UP;

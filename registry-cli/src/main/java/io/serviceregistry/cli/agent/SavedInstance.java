@@ -8,11 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one instance that an agent passes to its successor.
+ * The state of one instance that the agent saves across a restart.
  *
- * @param apiEntry the body that registered it through the API; null if a file or a container defines it
- * @param uris its endpoints, for which the results are valid
- * @param results the latest results of its checks
+ * @param apiEntry the request body that registered the instance through the API, or null if a file or a container defines it
+ * @param uris the endpoints for which the results are valid
+ * @param results the latest health check results
  */
 public record SavedInstance(
         InstanceKey key, @Nullable String apiEntry, boolean drained, List<String> uris, List<Check> results) {

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.agent;
 
-/** Where definitions come from. When two define one instance, the earlier of these holds. */
+/** The origin of an instance definition. If two sources define the same instance, the one declared first here wins. */
 public enum Source {
     FILE,
     DOCKER,

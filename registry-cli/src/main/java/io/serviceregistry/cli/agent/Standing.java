@@ -3,10 +3,10 @@ package io.serviceregistry.cli.agent;
 import io.serviceregistry.client.InstanceSpec;
 
 /**
- * How an instance of an agent stands.
+ * The status of one instance managed by the agent.
  *
- * @param spec what the agent wants the registry to know, with the latest results
- * @param place where it is defined
- * @param registration what has become of that, for people
+ * @param spec the desired spec of the instance, with the latest check results
+ * @param place the location of its definition, such as a file and line
+ * @param registration a human-readable description of the registration state
  */
 public record Standing(InstanceSpec spec, String place, String registration) {}

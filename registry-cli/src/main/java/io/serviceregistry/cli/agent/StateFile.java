@@ -17,9 +17,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/** Carries an agent's state over a restart. Only its owner may read the file, because an entry of the API may have secret headers. */
+/** Persists the agent's state across a restart. Only the owner can read the file, because API entries may contain secret headers. */
 public final class StateFile {
-    /** After a longer break, the saved results and registrations no longer describe the services. */
+    /** Maximum age of a saved state. Older check results and registrations may no longer describe the services. */
     static final Duration MAX_AGE = Duration.ofMinutes(2);
 
     private static final int FORMAT = 1;
@@ -27,12 +27,11 @@ public final class StateFile {
 
     private final Path file;
 
-    /** The file need not exist. */
     public StateFile(Path file) {
         this.file = file.toAbsolutePath();
     }
 
-    /** Replaces the file atomically. */
+    /** Writes the agent's state, replacing the file atomically. */
     public void save(List<SavedInstance> instances, Instant now) throws IOException {
         ObjectNode json = JSON.createObjectNode().put("agent_state", FORMAT).put("saved_at_millis", now.toEpochMilli());
         ArrayNode list = json.putArray("instances");
@@ -61,9 +60,9 @@ public final class StateFile {
     }
 
     /**
-     * Reads and deletes the file, so that a state is used once. Returns an empty list if the file is missing or too old.
+     * Reads and deletes the file, so that a saved state is used only once. Returns an empty list if the file is missing or too old.
      *
-     * @throws IOException if it cannot be read or is not a state file; it is then left alone
+     * @throws IOException if the file cannot be read or is not a state file, in which case it is not deleted
      */
     public List<SavedInstance> take(Instant now) throws IOException {
         if (!Files.exists(file)) {

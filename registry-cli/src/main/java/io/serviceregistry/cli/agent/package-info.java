@@ -1,6 +1,7 @@
 /**
- * Registers and checks services that know nothing of the registry. Files, the API and Docker say what is wanted, and each tick of the
- * {@link io.serviceregistry.cli.agent.Agent} brings the registry closer to that. Renewals and outages are left to the client library.
+ * The agent, which registers and health-checks services that have no registry client of their own. Definition files, the agent's API and
+ * Docker provide the desired instances, and each tick of the {@link io.serviceregistry.cli.agent.Agent} reconciles the registry with them.
+ * The client library handles lease renewals and outages.
  */
 @NullMarked
 package io.serviceregistry.cli.agent;

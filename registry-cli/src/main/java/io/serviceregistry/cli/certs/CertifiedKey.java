@@ -5,7 +5,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 
-/** A private key with its certificate. No record, so that it never prints the key. */
+/** A private key with its certificate. Not a record, so that {@code toString} never prints the key. */
 final class CertifiedKey {
     private final X509Certificate certificate;
     private final PrivateKey key;
@@ -23,7 +23,7 @@ final class CertifiedKey {
         return key;
     }
 
-    /** Whether the two belong together. */
+    /** Returns true if the private key matches the certificate's public key. */
     boolean isPair() throws GeneralSecurityException {
         if (!certificate.getPublicKey().getAlgorithm().equals(key.getAlgorithm())) {
             return false;

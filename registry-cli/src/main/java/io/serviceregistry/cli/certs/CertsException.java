@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.certs;
 
-/** Certificates cannot be made; the message is one line for the user. */
+/** Thrown if certificates cannot be read or issued. The message is one line for the user. */
 public final class CertsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -22,65 +22,66 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A CA and what it has issued. The certificates are the only record of their names.
+ * A folder that holds a certificate authority (CA) and the certificates that it has issued. Their names are stored only in the
+ * certificates.
  *
  * <pre>
- * ca.pem, ca.key                      the CA; clients get ca.pem
- * n1/node.pem, n1/node.key, n1/ca.pem all that n1 needs, to be copied or mounted
+ * ca.pem, ca.key                      the CA; distribute ca.pem to clients
+ * n1/node.pem, n1/node.key, n1/ca.pem all files that node n1 needs, to be copied or mounted
  * pay/client.pem, client.key, ca.pem  the same for the client pay
  * </pre>
  *
- * <p>A {@code ca.pem} that is there is never written: it may hold two roots while the CA is replaced. Methods throw
+ * <p>An existing {@code ca.pem} is never overwritten, because it may hold two roots during a CA rotation. Methods throw
  * {@link CertsException}.
  *
- * @param root need not exist
+ * @param root the folder, which need not exist
  */
 public record CertsFolder(Path root) {
     private static final String ROOTS = "ca.pem";
     private static final String CA_KEY = "ca.key";
     private static final String LOCK = ".lock";
 
-    /** What clients trust. */
+    /** Returns the path of the CA certificates that clients trust. */
     public Path roots() {
         return root.resolve(ROOTS);
     }
 
-    /** What signs. */
+    /** Returns the path of the CA's private key. */
     public Path caKey() {
         return root.resolve(CA_KEY);
     }
 
-    /** A node's {@code tls.ca}. */
+    /** Returns the path for a node's {@code tls.ca} setting. */
     public Path rootsOf(String nodeId) {
         return root.resolve(nodeId).resolve(ROOTS);
     }
 
-    /** A node's {@code tls.cert}. */
+    /** Returns the path for a node's {@code tls.cert} setting. */
     public Path certificateOf(String nodeId) {
         return root.resolve(nodeId).resolve("node.pem");
     }
 
-    /** A node's {@code tls.key}. */
+    /** Returns the path for a node's {@code tls.key} setting. */
     public Path keyOf(String nodeId) {
         return root.resolve(nodeId).resolve("node.key");
     }
 
-    /** A client's certificate. */
+    /** Returns the path of a client's certificate. */
     public Path clientCertificateOf(String name) {
         return root.resolve(name).resolve("client.pem");
     }
 
-    /** A client's key. */
+    /** Returns the path of a client's private key. */
     public Path clientKeyOf(String name) {
         return root.resolve(name).resolve("client.key");
     }
 
-    /** Whether a CA, or a part of one, is there. */
+    /** Returns true if the CA's certificate or key exists. */
     public boolean hasCa() {
         return Files.exists(roots(), LinkOption.NOFOLLOW_LINKS) || Files.exists(caKey(), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Makes a CA and a certificate for each node. Replaces nothing. */
+    /** Creates a CA and a certificate for each node. Fails if any of these files already exists. */
     public List<NodeCertificate> init(List<NodeNames> nodes, Instant now) {
         requireOwnFolders("node id", nodes.stream().map(NodeNames::nodeId), this::clientCertificateOf);
         return change(files -> {
@@ -100,13 +101,13 @@ public record CertsFolder(Path root) {
         });
     }
 
-    /** Gives each of these nodes a new key and certificate, in place of those that it may have. */
+    /** Issues a new key and certificate for each given node, replacing any existing ones. */
     public List<NodeCertificate> issue(List<NodeNames> nodes, Instant now) {
         requireOwnFolders("node id", nodes.stream().map(NodeNames::nodeId), this::clientCertificateOf);
         return change(files -> stage(files, ca(), Files.readAllBytes(roots()), nodes, now));
     }
 
-    /** Gives each of these clients a new key and certificate, in place of those that it may have. */
+    /** Issues a new key and certificate for each given client, replacing any existing ones. */
     public List<ClientCertificate> issueForClients(List<Workload> clients, Instant now) {
         requireOwnFolders("name", clients.stream().map(Workload::name), this::certificateOf);
         return change(files -> {
@@ -125,7 +126,7 @@ public record CertsFolder(Path root) {
         });
     }
 
-    /** The clients that have a certificate, in order. */
+    /** Returns the clients that have a certificate, sorted by name. */
     public List<Workload> clients() {
         List<Workload> clients = new ArrayList<>();
         try {
@@ -139,7 +140,7 @@ public record CertsFolder(Path root) {
         }
     }
 
-    /** The nodes that have a certificate, in order. */
+    /** Returns the ids of the nodes that have a certificate, sorted. */
     public List<String> nodeIds() {
         return foldersWith(this::certificateOf);
     }
@@ -155,7 +156,7 @@ public record CertsFolder(Path root) {
         }
     }
 
-    /** What a node's certificate says. */
+    /** Reads the names and expiry time of a node's certificate. */
     public NodeCertificate read(String nodeId) {
         try {
             NodeCertificate found =
@@ -170,7 +171,9 @@ public record CertsFolder(Path root) {
         }
     }
 
-    /** Whether a node has all its files, with a certificate of these names that lasts until then. */
+    /**
+     * Returns true if a node has all its TLS files, and its certificate has the given names, matches its key and outlasts {@code until}.
+     */
     public boolean serves(NodeNames node, Instant until) {
         String id = node.nodeId();
         try {
@@ -212,7 +215,7 @@ public record CertsFolder(Path root) {
         throw new CertsException(roots() + " has no CA that 'certs init' has made for " + caKey());
     }
 
-    /** Under the folder's lock: two commands at once could leave the key of one with the certificate of the other. */
+    /** Applies a change under the folder's lock. Otherwise concurrent commands could pair the key of one with the other's certificate. */
     private <T> T change(Change<T> change) {
         try {
             if (!Files.isDirectory(root)) {
@@ -231,7 +234,7 @@ public record CertsFolder(Path root) {
         }
     }
 
-    /** A folder is handed out as a whole: a client must not find a node's key in its own. */
+    /** Checks that each name has its own folder. Folders are distributed whole, so a client's must never contain a node's key. */
     private static void requireOwnFolders(String what, Stream<String> names, Function<String, Path> ofOtherKind) {
         Set<String> taken = new HashSet<>(Set.of(ROOTS, CA_KEY, LOCK));
         for (String name : names.toList()) {
@@ -242,7 +245,7 @@ public record CertsFolder(Path root) {
         }
     }
 
-    /** The message of most exceptions about files is the file's name alone. */
+    /** Wraps an exception and adds the cause in words, because the message of most file exceptions is only the file name. */
     private CertsException failure(Exception e) {
         if (e instanceof NoSuchFileException) {
             return new CertsException(e.getMessage() + " is not there", e);

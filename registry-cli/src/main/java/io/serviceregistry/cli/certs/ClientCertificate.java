@@ -2,10 +2,5 @@ package io.serviceregistry.cli.certs;
 
 import java.time.Instant;
 
-/**
- * What a client's certificate says.
- *
- * @param workload whose it is
- * @param expiresAt when it ends
- */
+/** The identity and expiry time of a client certificate. */
 public record ClientCertificate(Workload workload, Instant expiresAt) {}

@@ -11,10 +11,10 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Writes the few values of ASN.1 that a certificate is made of (X.690); reads none.
+ * Encodes the few ASN.1 types that a certificate needs in DER (X.690). Does not decode.
  *
- * <p>The JDK has no public way to make a certificate but {@code keytool}, which takes several processes for each and refuses hosts with
- * underscores. Bouncy Castle would add ten megabytes for this page.
+ * <p>The JDK's only public way to create a certificate is {@code keytool}, which needs several processes per certificate and rejects host
+ * names with underscores. Bouncy Castle would add ten megabytes to replace this small class.
  */
 final class Der {
     private static final int FIRST_YEAR_OF_FOUR_DIGITS = 2050; // RFC 5280, section 4.1.2.5
@@ -37,7 +37,7 @@ final class Der {
         return value(0x03, new byte[] {0}, bytes);
     }
 
-    /** Up to eight named bits, the first one highest; the zeros at the end count as unused. */
+    /** Encodes a BIT STRING of up to eight named bits, most significant first. Trailing zero bits are marked as unused. */
     static byte[] flags(int bits) {
         return value(0x03, new byte[] {(byte) Integer.numberOfTrailingZeros(bits), (byte) bits});
     }
@@ -69,12 +69,12 @@ final class Der {
                 : value(0x18, ascii(text));
     }
 
-    /** A whole value within a numbered field. */
+    /** Wraps an encoded value in an explicit context-specific tag. */
     static byte[] explicit(int field, byte[] value) {
         return value(0xa0 | field, value);
     }
 
-    /** A numbered field with plain content. */
+    /** Encodes primitive content with an implicit context-specific tag. */
     static byte[] implicit(int field, byte[] content) {
         return value(0x80 | field, content);
     }

@@ -20,13 +20,13 @@ import java.util.HexFormat;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
-/** Makes certificates as RFC 5280 profiles them, each for a new key on P-256, with the extensions that strict verifiers ask for. */
+/** Issues X.509 certificates (RFC 5280), each for a new P-256 key, with the extensions that strict verifiers require. */
 final class Issuance {
     static final String SIGNATURE = "SHA256withECDSA";
 
     private static final Duration CA_LIFE = Duration.ofDays(3_653);
     private static final Duration LEAF_LIFE = Duration.ofDays(90);
-    private static final Duration BACKDATING = Duration.ofDays(1); // for machines whose clocks lag
+    private static final Duration BACKDATING = Duration.ofDays(1); // tolerates clock skew
 
     private static final byte[] ECDSA_WITH_SHA256 = Der.sequence(Der.objectId(1, 2, 840, 10045, 4, 3, 2));
     private static final byte[] SUBJECT_KEY_ID = Der.objectId(2, 5, 29, 14);
@@ -47,7 +47,7 @@ final class Issuance {
 
     private Issuance() {}
 
-    /** A root that signs no other CA. Each has a name of its own, so that an old and a new one can be told apart. */
+    /** Creates a root CA that cannot sign other CAs. Each has a unique name, so that an old and a new CA are distinguishable. */
     static CertifiedKey authority(Instant now) throws GeneralSecurityException {
         KeyPair pair = newKey();
         X500Principal name = authorityName(pair.getPublic());
@@ -63,19 +63,21 @@ final class Issuance {
         return new CertifiedKey(signed(body, pair.getPrivate()), pair.getPrivate());
     }
 
-    /** Whether {@link #authority} made it: others name their keys in other ways, and may have constraints. */
+    /** Returns true if {@link #authority} created this root. Other CAs derive key ids differently, and may have constraints. */
     static boolean isAuthority(X509Certificate root) throws GeneralSecurityException {
         return root.getSubjectX500Principal().equals(authorityName(root.getPublicKey()));
     }
 
-    /** A node's, which ends no later than its CA. The common name is no host's: some verifiers would take it for one. */
+    /**
+     * Issues a node certificate that expires no later than its CA. Its common name is not a host name, as some verifiers would match it.
+     */
     static CertifiedKey node(CertifiedKey ca, NodeNames names, Instant now) throws GeneralSecurityException {
         X500Principal name =
                 new X500Principal("CN=Service registry node, OU=" + names.nodeId() + ", O=" + names.clusterId());
         return leaf(ca, name, names.encoded(), Der.sequence(SERVER_AUTH, CLIENT_AUTH), now);
     }
 
-    /** A client's, with which nobody can pose as a server. */
+    /** Issues a client certificate, which cannot be used for server authentication. */
     static CertifiedKey client(CertifiedKey ca, Workload workload, Instant now) throws GeneralSecurityException {
         X500Principal name =
                 new X500Principal("CN=Service registry client, OU=" + workload.name() + ", O=" + workload.clusterId());

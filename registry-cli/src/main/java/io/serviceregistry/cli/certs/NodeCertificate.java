@@ -4,12 +4,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 
-/**
- * What a node's certificate says.
- *
- * @param names whose it is
- * @param expiresAt when it ends
- */
+/** The names and expiry time of a node certificate. */
 public record NodeCertificate(NodeNames names, Instant expiresAt) {
     static NodeCertificate of(X509Certificate certificate) throws CertificateException {
         return new NodeCertificate(

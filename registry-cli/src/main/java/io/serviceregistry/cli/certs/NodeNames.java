@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a node's certificate names.
+ * The identity and host names in a node certificate.
  *
- * @param clusterId its {@code cluster.id}
- * @param nodeId its {@code node.id}
- * @param hosts the DNS names and IP addresses by which clients know it; at least one
+ * @param clusterId the node's {@code cluster.id}
+ * @param nodeId the node's {@code node.id}
+ * @param hosts the DNS names and IP addresses that clients use to reach the node; at least one
  */
 public record NodeNames(String clusterId, String nodeId, List<String> hosts) {
-    private static final int DNS_NAME = 2; // of GeneralName in RFC 5280
+    private static final int DNS_NAME = 2; // GeneralName tags in RFC 5280
     static final int URI = 6;
     private static final int IP_ADDRESS = 7;
 
@@ -42,7 +42,7 @@ public record NodeNames(String clusterId, String nodeId, List<String> hosts) {
         }
     }
 
-    /** Those of a certificate. */
+    /** Reads the node's identity and hosts from the subject alternative names of a certificate. */
     static NodeNames of(X509Certificate certificate) throws CertificateException {
         Matcher identity = IDENTITY.matcher(String.join(" ", names(certificate, Set.of(URI))));
         if (!identity.matches()) {
@@ -58,12 +58,12 @@ public record NodeNames(String clusterId, String nodeId, List<String> hosts) {
         }
     }
 
-    /** The same node in a cluster of another id. */
+    /** Returns a copy with a different cluster id. */
     public NodeNames inCluster(String otherId) {
         return new NodeNames(otherId, nodeId, hosts);
     }
 
-    /** As the extension of the subject's alternative names has them. */
+    /** Returns the names as the DER value of the subject alternative name extension. */
     byte[] encoded() {
         List<byte[]> names = new ArrayList<>();
         names.add(Der.implicit(URI, Der.ascii("spiffe://" + clusterId + "/node/" + nodeId)));
@@ -83,7 +83,7 @@ public record NodeNames(String clusterId, String nodeId, List<String> hosts) {
                     .filter(name -> kinds.contains((Integer) name.get(0)))
                     .map(name -> String.valueOf(name.get(1)))
                     .toList();
-        } catch (RuntimeException e) { // the JDK's, for an address that it cannot print
+        } catch (RuntimeException e) { // the JDK throws for an address that it cannot format
             throw new CertificateException(
                     "the names in the certificate of " + certificate.getSubjectX500Principal() + " cannot be read", e);
         }
@@ -94,7 +94,7 @@ public record NodeNames(String clusterId, String nodeId, List<String> hosts) {
         return NAME.matcher(name).matches() ? name : address(name).getHostAddress();
     }
 
-    /** Looks nothing up: what is in brackets is an IPv6 address to Java, or an error. */
+    /** Parses an IP address without a DNS lookup: Java treats text in brackets as an IPv6 literal, or fails. */
     private static InetAddress address(String host) {
         String ipv6 = host.replaceFirst("^\\[(.*)]$", "$1").replaceFirst("%.*", "");
         try {

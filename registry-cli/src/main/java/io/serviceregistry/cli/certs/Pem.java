@@ -17,7 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Certificates and keys as text (RFC 7468). */
+/** Reads and writes certificates and private keys in PEM format (RFC 7468). */
 final class Pem {
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String KEY = "PRIVATE KEY";
@@ -33,7 +33,7 @@ final class Pem {
         return block(KEY, key.getEncoded());
     }
 
-    /** Those of a file; at least one. */
+    /** Returns the certificates in a PEM file. Throws if there are none. */
     static List<X509Certificate> certificates(Path file) throws IOException {
         try {
             List<X509Certificate> certificates = new ArrayList<>();
@@ -65,7 +65,7 @@ final class Pem {
                 "-----BEGIN " + label + "-----\n" + LINES.encodeToString(der) + "\n-----END " + label + "-----\n");
     }
 
-    /** Without its zeros, UTF-16 reads as ASCII. */
+    /** Returns the decoded PEM blocks with the given label. Drops NUL bytes, so that UTF-16 files can be read as ASCII. */
     private static List<byte[]> blocks(Path file, String label) throws IOException {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
         List<byte[]> blocks = Pattern.compile("-----BEGIN " + label + "-----([^-]*)-----END")

@@ -11,23 +11,23 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Files that get their names once all are on the disk: a full disk leaves no key without its certificate. Each is replaced at once; a
- * node that looks between two of them keeps what it has, and looks again.
+ * Writes a group of files under temporary names and renames them once all are fsynced, so that a full disk cannot leave a key without its
+ * certificate. Each rename is atomic. A node that reloads between two renames keeps its current certificate and retries later.
  */
 public final class StagedFiles implements AutoCloseable {
     private final Map<Path, Path> unfinishedByName = new LinkedHashMap<>();
 
-    /** One that only its owner may read, from its creation on. */
+    /** Stages a file that only its owner can read, from the moment it is created. */
     public void addSecret(Path file, byte[] content) throws IOException {
         add(file, content, "rw-------");
     }
 
-    /** One that anybody may read, as far as the umask allows. */
+    /** Stages a world-readable file, subject to the umask. */
     void addPublic(Path file, byte[] content) throws IOException {
         add(file, content, "rw-r--r--");
     }
 
-    /** Gives them their names, in the order in which they were added. */
+    /** Renames the staged files to their final names, in the order in which they were added. */
     public void commit() throws IOException {
         for (Map.Entry<Path, Path> file : unfinishedByName.entrySet()) {
             Files.move(file.getValue(), file.getKey(), StandardCopyOption.ATOMIC_MOVE);
@@ -54,7 +54,7 @@ public final class StagedFiles implements AutoCloseable {
         unfinishedByName.put(file, unfinished);
         Files.write(unfinished, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
         if (Files.exists(file) && !Files.getOwner(file).equals(Files.getOwner(unfinished))) {
-            Files.setOwner(unfinished, Files.getOwner(file)); // root renews what the node's user reads
+            Files.setOwner(unfinished, Files.getOwner(file)); // root may renew the files of the node's user
         }
     }
 }

@@ -7,10 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a client's certificate names.
+ * The SPIFFE identity in a client certificate.
  *
- * @param clusterId the cluster that it was made for
- * @param name the caller
+ * @param clusterId the cluster for which the certificate was issued
+ * @param name the client's name
  */
 public record Workload(String clusterId, String name) {
     private static final Pattern IDENTITY = Pattern.compile("spiffe://([^/]+)/workload/([^/]+)");
@@ -20,7 +20,7 @@ public record Workload(String clusterId, String name) {
         NodeNames.requireId("name", name);
     }
 
-    /** That of a certificate in the folder of this name. */
+    /** Reads the identity from a client certificate, and verifies that it matches the folder name {@code name}. */
     static Workload of(X509Certificate certificate, String name) throws CertificateException {
         Matcher identity = IDENTITY.matcher(String.join(" ", NodeNames.names(certificate, Set.of(NodeNames.URI))));
         if (!identity.matches() || !identity.group(2).equals(name)) {
@@ -34,12 +34,12 @@ public record Workload(String clusterId, String name) {
         }
     }
 
-    /** As grants name it. */
+    /** Returns the SPIFFE URI by which grants refer to this client. */
     public String uri() {
         return "spiffe://" + clusterId + "/workload/" + name;
     }
 
-    /** As the extension of the subject's alternative names has it. */
+    /** Returns the identity as the DER value of the subject alternative name extension. */
     byte[] encoded() {
         return Der.sequence(Der.implicit(NodeNames.URI, Der.ascii(uri())));
     }

@@ -1,6 +1,6 @@
 /**
- * A small certificate authority in a folder, for who has no other. It issues what nodes ask of a certificate, and nothing else. Keys,
- * signatures and all parsing are the JDK's.
+ * A minimal file-based certificate authority for users without their own PKI. It issues only the certificates that nodes and their clients
+ * need. Key generation, signing and all parsing use the JDK.
  */
 @NullMarked
 package io.serviceregistry.cli.certs;

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The users of the cluster: instances that the client library keeps registered, writers that go to any node, and a reader for
- * each node that goes to that one alone, sick or not. One thread begins and ends it.
+ * The client workload of a chaos run: auto-renewed instances, writers that use any node, and one reader pinned to each node, whether or not
+ * that node is healthy. A single thread starts and stops it.
  */
 final class ChaosLoad implements AutoCloseable {
     private static final Duration TTL = Duration.ofSeconds(5);
@@ -50,11 +50,11 @@ final class ChaosLoad implements AutoCloseable {
     private volatile boolean stopping;
 
     /**
-     * Users who begin with {@link #begin}.
+     * Creates the workload, which {@link #begin} starts.
      *
-     * @param service of their instances; nobody else's
-     * @param nodes the nodes' addresses by their ids
-     * @param connect makes a client of some addresses
+     * @param service the service name for the workload's instances, which no other client may use
+     * @param nodes the address of each node, by node id
+     * @param connect creates a client for the given addresses
      */
     ChaosLoad(
             String service,
@@ -71,7 +71,7 @@ final class ChaosLoad implements AutoCloseable {
         this.random = random;
     }
 
-    /** Registers so many instances to keep, and then begins with everything. */
+    /** Registers {@code leases} auto-renewed instances, then starts the writers and readers. */
     void begin(int leases) {
         for (int i = 0; i < leases; i++) {
             InstanceKey key = InstanceKey.of(service, "kept-%04d".formatted(i));
@@ -103,7 +103,7 @@ final class ChaosLoad implements AutoCloseable {
         }
     }
 
-    /** Registers it again and again, each time as the successor of the registration before. */
+    /** Re-registers an instance in a loop, each time conditional on the lease of the previous registration. */
     private void write(NumberedInstance instance) {
         long leaseId = 0;
         while (goesOn()) {
@@ -118,7 +118,7 @@ final class ChaosLoad implements AutoCloseable {
                 instance.acknowledge(number);
                 findings.wrote();
             } catch (InstanceExistsException | LeaseReplacedException e) {
-                leaseId = applied(instance, leaseId); // one in doubt was applied after all
+                leaseId = applied(instance, leaseId); // an indeterminate write was applied
             } catch (RegistryException e) {
                 findings.writeFailed();
             }
@@ -132,7 +132,7 @@ final class ChaosLoad implements AutoCloseable {
             return found.leaseId();
         } catch (RegistryException e) {
             findings.writeFailed();
-            return leaseId; // refused again, and asked again
+            return leaseId; // the next write is rejected too, which retries this read
         }
     }
 
@@ -173,19 +173,19 @@ final class ChaosLoad implements AutoCloseable {
         }
     }
 
-    /** How many instances are kept registered. */
+    /** Returns the number of auto-renewed instances. */
     int kept() {
         return kept.size();
     }
 
-    /** Renewals answered. */
+    /** Returns the number of acknowledged lease renewals. */
     long renewals() {
         return kept.stream()
                 .mapToLong(registration -> registration.counters().renewals())
                 .sum();
     }
 
-    /** Ends writers and readers, then looks at everything once more, at each node by itself. */
+    /** Stops the writers and readers, then verifies every instance on each node separately. */
     void examine() throws InterruptedException {
         stopping = true;
         threads.shutdown();
@@ -219,7 +219,7 @@ final class ChaosLoad implements AutoCloseable {
         }
     }
 
-    /** Leaves nothing behind in the registry, as far as it can be reached. */
+    /** Stops the workload and deregisters its instances, if the registry is reachable. */
     @Override
     public void close() {
         stopping = true;
@@ -229,7 +229,7 @@ final class ChaosLoad implements AutoCloseable {
             try {
                 client.deregister(instance.key());
             } catch (InstanceNotFoundException | LeaseUnknownException e) {
-                continue; // never there
+                continue; // never registered
             } catch (RegistryException e) {
                 break;
             }

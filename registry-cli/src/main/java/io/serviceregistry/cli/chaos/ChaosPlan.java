@@ -4,12 +4,12 @@ import io.serviceregistry.cli.compose.ContainerFault;
 import java.util.List;
 
 /**
- * What is done to a cluster.
+ * The parameters of a chaos run.
  *
- * @param seed where all choices come from; what the cluster does at which moment does not
- * @param faults how many, 1 to 10,000
- * @param kinds of these
- * @param leases instances kept registered meanwhile, 1 to 10,000
+ * @param seed the seed of all random choices; it does not determine the cluster's timing
+ * @param faults the number of faults to inject, 1 to 10,000
+ * @param kinds the kinds of fault to choose from
+ * @param leases the number of instances kept registered during the run, 1 to 10,000
  */
 public record ChaosPlan(long seed, int faults, List<ContainerFault> kinds, int leases) {
     private static final int MAX = 10_000;

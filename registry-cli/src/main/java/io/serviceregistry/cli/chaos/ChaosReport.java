@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How it ended.
+ * The result of a chaos run.
  *
- * @param counts what was done, in the order to show it
- * @param skipped what was asked for and could not be done, and why
- * @param violations the promises that were not kept, each by its name in docs/guarantees.md; none means clean
+ * @param counts the numbers of faults and requests, in display order
+ * @param skipped the requested kinds of fault that could not be injected, each with the reason
+ * @param violations the violated guarantees, each with its name from docs/guarantees.md; empty if the run is clean
  */
 public record ChaosReport(Map<String, Long> counts, List<String> skipped, List<String> violations) {
     public ChaosReport {
@@ -18,7 +18,7 @@ public record ChaosReport(Map<String, Long> counts, List<String> skipped, List<S
         violations = List.copyOf(violations);
     }
 
-    /** True when nothing is wrong. */
+    /** Returns true if no guarantee was violated. */
     public boolean isClean() {
         return violations.isEmpty();
     }

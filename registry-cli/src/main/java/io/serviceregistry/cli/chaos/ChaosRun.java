@@ -24,15 +24,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * One fault after another, each aimed at the leader or at another node, while the cluster is used. Before each the cluster must be
- * well and get on with its work: a fault without that says nothing. Whatever happens, the last fault is taken back.
+ * Injects one fault after another into the leader or a random node while a workload runs. Before each fault, the cluster must be healthy
+ * and serving requests, or the fault would prove nothing. The last fault is always reverted.
  */
 public final class ChaosRun implements AutoCloseable {
     private static final Duration WELL_WITHIN = Duration.ofMinutes(2);
     private static final Duration LOOK = Duration.ofMillis(200);
     private static final int LEAST_MILLIS = 500;
     private static final int MOST_MILLIS = 6_000;
-    private static final int WORK = 20; // writes, and reads, between two faults
+    private static final int WORK = 20; // minimum writes and reads between two faults
     private static final Runnable NOTHING = () -> {};
 
     private final ChaosPlan plan;
@@ -52,12 +52,12 @@ public final class ChaosRun implements AutoCloseable {
     private final long begunNanos;
 
     /**
-     * A run that begins with {@link #run}.
+     * Creates a chaos run, which {@link #run} starts.
      *
-     * @param nodes the nodes' containers, and the addresses at which each is reached from here
-     * @param look how the cluster is now, all its nodes compared
-     * @param connect makes a client of some addresses
-     * @param progress hears what happens, a line at a time
+     * @param nodes the nodes' containers, each with the address at which this machine reaches it
+     * @param look returns the current cluster status, with the state digests of all nodes compared
+     * @param connect creates a client for the given addresses
+     * @param progress receives progress messages, one line at a time
      */
     public ChaosRun(
             ChaosPlan plan,
@@ -80,7 +80,7 @@ public final class ChaosRun implements AutoCloseable {
         this.begunNanos = clock.monotonicNanos();
     }
 
-    /** Runs it to its end; what it found. */
+    /** Injects all planned faults, stopping at the first violation, and returns the report. */
     public ChaosReport run() throws InterruptedException {
         List<ContainerFault> kinds = possible();
         if (kinds.isEmpty()) {
@@ -165,7 +165,7 @@ public final class ChaosRun implements AutoCloseable {
                         load.renewals()));
     }
 
-    /** Draws without replacement, so that a short run has every kind. */
+    /** Picks the next kind of fault at random without replacement, so that a short run covers every kind. */
     private ContainerFault next(List<ContainerFault> kinds) {
         if (undrawn.isEmpty()) {
             undrawn.addAll(kinds);
@@ -207,7 +207,7 @@ public final class ChaosRun implements AutoCloseable {
         return new ChaosReport(counts, skipped, findings.violations());
     }
 
-    /** Takes the last fault back, if one is under way, and ends the load. By any thread, any number of times. */
+    /** Reverts the active fault, if any, and stops the workload. Thread-safe and idempotent. */
     @Override
     public void close() {
         boolean first;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the users of the cluster have seen. Thread-safe. */
+/** Counts the requests of a chaos workload and collects violated guarantees. Thread-safe. */
 final class Findings {
     private final LongAdder writes = new LongAdder();
     private final LongAdder reads = new LongAdder();
@@ -28,7 +28,7 @@ final class Findings {
         failedReads.increment();
     }
 
-    /** A promise was not kept; its name, and how. */
+    /** Records a violation. The text gives the name of the guarantee and how it was violated. */
     void violated(String what) {
         violations.add(what);
     }

@@ -4,11 +4,11 @@ import io.serviceregistry.client.InstanceKey;
 import java.util.OptionalLong;
 
 /**
- * An instance that one writer registers again and again, each time with the next number: what the registry may say of it.
- * Thread-safe.
+ * Checks that reads are linearizable for one instance, which a single writer re-registers with increasing sequence numbers. Thread-safe.
  *
- * <p>A number only grows, as each registration is refused once a newer one was applied. So a linearizable read shows a
- * number that was attempted before it returned, and none below the highest that was acknowledged before it was called.
+ * <p>The stored number never decreases, because a registration is rejected once a newer one has been applied. A linearizable read must
+ * therefore return a number that was sent before the read completed, and that is at least the highest number acknowledged before the read
+ * started.
  */
 final class NumberedInstance {
     private final InstanceKey key;
@@ -25,28 +25,28 @@ final class NumberedInstance {
         return key;
     }
 
-    /** The number of the registration that the writer sends now. */
+    /** Returns the sequence number for the writer's next registration. */
     long attempt() {
         long number = attempted + 1;
         attempted = number;
         return number;
     }
 
-    /** A registration was acknowledged, or was found to be applied after all. */
+    /** Records that a registration was acknowledged, or was later found to be applied. */
     void acknowledge(long number) {
         acknowledged = number;
     }
 
-    /** The highest number acknowledged; 0 when none was. */
+    /** Returns the highest acknowledged sequence number, or 0 if there is none. */
     long acknowledged() {
         return acknowledged;
     }
 
     /**
-     * A linearizable read was answered.
+     * Checks the result of a linearizable read, and records any violation.
      *
-     * @param acknowledgedBefore what {@link #acknowledged} was when it was called
-     * @param found the number that it shows; empty when there was no such instance
+     * @param acknowledgedBefore the value of {@link #acknowledged} when the read started
+     * @param found the sequence number that the read returned, or empty if the instance did not exist
      */
     void read(String node, long acknowledgedBefore, OptionalLong found) {
         long number = found.orElse(0);

@@ -1,7 +1,4 @@
-/**
- * A cluster in containers under load and under attack: what is done to it, what its users see of that, and what they should not
- * have seen.
- */
+/** Chaos testing of a cluster in containers: injects faults under load, and checks the clients' observations against the guarantees. */
 @NullMarked
 package io.serviceregistry.cli.chaos;
 

@@ -17,17 +17,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Who lacks a right, by all members.
+ * The callers that lack a permission, aggregated over all cluster members.
  *
- * @param answers of those that answered
- * @param unanswered why the others did not, by their ids
- * @param within older calls do not count: a node remembers them for a day, though their caller may have a token by now
+ * @param answers the responses of the members that responded
+ * @param unanswered the error for each member that did not respond, by node id
+ * @param within older calls are ignored: a node retains them for a day, but their caller may have obtained a token since
  */
 public record AccessReport(List<MissingRights> answers, Map<String, String> unanswered, Duration within) {
     /**
-     * Asks at these addresses first, since the members' own may mean nothing here, as outside a container network.
+     * Queries all members. Tries {@code addresses} first, because advertised addresses may be unreachable, as from outside a container
+     * network.
      *
-     * @throws RegistryException when no node answers
+     * @throws RegistryException if no node responds
      */
     public static AccessReport gather(RegistryClient client, List<String> addresses, Duration within) {
         List<Member> members = client.listMembers().members();
@@ -79,19 +80,19 @@ public record AccessReport(List<MissingRights> answers, Map<String, String> unan
         });
     }
 
-    /** Those that count, the latest first. */
+    /** Returns the missing permissions seen within the time window, most recent first. */
     public List<MissingRight> missing() {
         return kinds().stream()
                 .filter(each -> each.age().compareTo(within) <= 0)
                 .toList();
     }
 
-    /** How many do not count. */
+    /** Returns the number of missing permissions that were last seen before the time window. */
     public int older() {
         return kinds().size() - missing().size();
     }
 
-    /** Calls of one kind are summed up over the nodes. */
+    /** Merges the entries of all nodes that have the same caller, address, call and missing permission, summing their counts. */
     private List<MissingRight> kinds() {
         Map<List<String>, MissingRight> kinds = new LinkedHashMap<>();
         answers.stream()
@@ -102,7 +103,7 @@ public record AccessReport(List<MissingRights> answers, Map<String, String> unan
         return List.copyOf(kinds.values());
     }
 
-    /** The nodes that had more callers than they keep. */
+    /** Returns the ids of the nodes whose list is truncated because they had too many callers. */
     public List<String> incomplete() {
         return answers.stream()
                 .filter(MissingRights::incomplete)
@@ -110,12 +111,12 @@ public record AccessReport(List<MissingRights> answers, Map<String, String> unan
                 .toList();
     }
 
-    /** Whether a closed registry refuses one of the known callers. */
+    /** Returns true if enforcing access control would reject at least one known caller. */
     public boolean refusesSomebody() {
         return !missing().stream().allMatch(MissingRight::allowedAsAnonymous);
     }
 
-    /** Whether all callers are known, and none would be refused. */
+    /** Returns true if every member returned a complete list and enforcing access control would reject no caller. */
     public boolean isSafeToClose() {
         return !refusesSomebody() && unanswered.isEmpty() && incomplete().isEmpty();
     }

@@ -16,9 +16,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
-/** Asks every member at once and puts the answers together. When all that answer refuse the caller, it throws the refusal. */
+/**
+ * Queries the status of all members concurrently and combines the responses. If every responding member denies access, throws that error.
+ */
 public final class ClusterCheck {
-    private static final Duration COMPARE_INTERVAL = Duration.ofMillis(20); // entries come every 50 ms under load
+    private static final Duration COMPARE_INTERVAL = Duration.ofMillis(20); // under load, an entry arrives every 50 ms
 
     private final NodeProbe probe;
     private final Executor executor;
@@ -26,9 +28,9 @@ public final class ClusterCheck {
     private final Duration limit;
 
     /**
-     * Asks through the probe, each member on the executor.
+     * Creates a collector that queries each member through {@code probe} on {@code executor}.
      *
-     * @param limit for how long to look for a log index at which all were seen
+     * @param limit maximum time to poll for a log index that all members have reported
      */
     public ClusterCheck(NodeProbe probe, Executor executor, Clock clock, Duration limit) {
         this.probe = probe;
@@ -37,15 +39,15 @@ public final class ClusterCheck {
         this.limit = limit;
     }
 
-    /** One look, without comparing digests. */
+    /** Queries each member once, without comparing state digests. */
     public ClusterReport look(List<Seat> seats) {
         Map<String, AccessRefusedException> refusals = new LinkedHashMap<>();
         return report(seats, ask(seats, refusals), refusals, Map.of(), Agreement.NOT_COMPARED);
     }
 
     /**
-     * Looks until all that answer were seen at one log index, or until the limit; then compares their digests there. Revisions and
-     * digests of the report are those of that index. Who did not answer once is not waited for again.
+     * Polls until all responding members have reported the same log index, or until the timeout, and compares their state digests at that
+     * index. The report has the revisions and digests of that index. A member that fails to respond once is not queried again.
      */
     public ClusterReport compare(List<Seat> seats) {
         SeenStates seen = new SeenStates();

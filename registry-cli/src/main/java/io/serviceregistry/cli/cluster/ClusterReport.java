@@ -6,27 +6,27 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The cluster at one look.
+ * The status of a cluster at one point in time.
  *
- * @param members in the order of their ids
- * @param agreement whether those that answered hold the same state
+ * @param members the members, sorted by id
+ * @param agreement whether the responding members have the same state
  */
 public record ClusterReport(List<MemberReport> members, Agreement agreement) {
     public ClusterReport {
         members = List.copyOf(members);
     }
 
-    /** Whether the nodes that answered hold the same state. */
+    /** The result of comparing the state digests of the responding nodes. */
     public enum Agreement {
-        /** Equal digests at an equal log index. */
+        /** The state digests are equal at the same log index. */
         AGREE,
-        /** Different digests at an equal log index: at least one of them is wrong. */
+        /** The state digests differ at the same log index, so at least one node has diverged. */
         DIFFER,
-        /** They were never seen at an equal log index, or fewer than two answered. */
+        /** The nodes never reported the same log index, or fewer than two responded. */
         NOT_COMPARED
     }
 
-    /** Who leads; of two that say so, the one of the later term. Empty when nobody does. */
+    /** Returns the leader's id, or empty if there is no leader. If two nodes claim leadership, the one with the higher term wins. */
     public Optional<String> leader() {
         return members.stream()
                 .filter(MemberReport::leads)
@@ -35,19 +35,19 @@ public record ClusterReport(List<MemberReport> members, Agreement agreement) {
                 .map(MemberReport::id);
     }
 
-    /** Whether every member is healthy and all know the one leader. */
+    /** Returns true if every member is healthy, there is exactly one leader, and all members report that leader. */
     public boolean isServing() {
         return members.stream().allMatch(MemberReport::healthy)
                 && members.stream().filter(MemberReport::leads).count() == 1
                 && members.stream().allMatch(member -> knows(member, leader().orElseThrow()));
     }
 
-    /** Whether there is nothing to complain of. */
+    /** Returns true if the cluster is serving and the state digests of all nodes are equal. */
     public boolean isAllWell() {
         return isServing() && agreement == Agreement.AGREE;
     }
 
-    /** What there is to complain of, for people; empty when all is well. */
+    /** Returns a human-readable description of the cluster's problem, or the empty string if it is healthy. */
     public String complaint() {
         if (agreement == Agreement.DIFFER) {
             return "the nodes disagree: their digests differ at the same log index";

@@ -6,26 +6,24 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member as the report shows it.
+ * The status of one member in a cluster report.
  *
- * @param seat which member
- * @param status what it said; null when it did not answer
- * @param position the state it was in; null when it did not answer
- * @param refuses whether it is there, and tells this caller nothing
+ * @param status the status that the member returned, or null if it returned none
+ * @param position the member's log index and state digest, or null if it returned no status
+ * @param refuses whether the member is running but denied access to the caller
  */
 public record MemberReport(
         Seat seat, @Nullable NodeStatus status, @Nullable StatePosition position, boolean refuses) {
-    /** One that does not refuse the caller. */
+    /** Creates a report for a member that did not deny access. */
     public MemberReport(Seat seat, @Nullable NodeStatus status, @Nullable StatePosition position) {
         this(seat, status, position, false);
     }
 
-    /** The id. */
     public String id() {
         return seat.id();
     }
 
-    /** What it plays, or why it plays nothing: leader, follower, candidate, not_serving, stopped, paused, unreachable, refusing. */
+    /** Returns the member's role or why it has none: leader, follower, candidate, not_serving, stopped, paused, unreachable or refusing. */
     public String role() {
         if (status != null) {
             return status.header().role().name().toLowerCase(Locale.ROOT);
@@ -38,12 +36,12 @@ public record MemberReport(
                 : seat.process().name().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether it takes part and serves. */
+    /** Returns true if the member is a ready leader or follower. */
     public boolean healthy() {
         return status != null && status.ready() && (leads() || status.header().role() == NodeRole.FOLLOWER);
     }
 
-    /** Why it is not healthy, for people; empty when it is. */
+    /** Returns a human-readable reason why the member is unhealthy, or the empty string if it is healthy. */
     public String problem() {
         if (healthy()) {
             return "";

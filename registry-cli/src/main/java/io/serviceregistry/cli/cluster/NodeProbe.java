@@ -3,12 +3,12 @@ package io.serviceregistry.cli.cluster;
 import io.serviceregistry.client.NodeStatus;
 import java.util.Optional;
 
-/** Asks one node, and only that one, what it knows of itself. Called on several threads at once. */
+/** Fetches the status of one specific node, without failing over to another. Implementations must be thread-safe. */
 public interface NodeProbe {
     /**
-     * What the node at this address says; empty when it does not answer soon.
+     * Returns the status of the node at the given address, or empty if it does not respond in time.
      *
-     * @throws io.serviceregistry.client.AccessRefusedException when it refuses the caller
+     * @throws io.serviceregistry.client.AccessRefusedException if the node denies access
      */
     Optional<NodeStatus> ask(String grpcAddress);
 }

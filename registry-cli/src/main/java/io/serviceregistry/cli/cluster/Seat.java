@@ -5,14 +5,13 @@ import io.serviceregistry.cli.local.Restarts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in the cluster, whoever sits there now.
+ * The id, addresses and process state of one cluster member.
  *
- * @param id the node
- * @param grpc its address for clients
- * @param http its address for clients by HTTP; null when it takes none
- * @param peer its address for other nodes
- * @param process what its process is; null where processes cannot be seen, in a cluster on other machines
- * @param restarts how often its supervisor has started it again; null where there is none, or none that can be seen
+ * @param grpc the gRPC address for clients
+ * @param http the HTTP address for clients, or null if the member has none
+ * @param peer the address for other nodes
+ * @param process the state of the member's process, or null if it is unknown, as in a remote cluster
+ * @param restarts the state of the member's supervisor, or null if there is no supervisor or it is unknown
  */
 public record Seat(
         String id,
@@ -21,7 +20,7 @@ public record Seat(
         String peer,
         NodeProcess.@Nullable State process,
         @Nullable Restarts restarts) {
-    /** Whether asking makes sense: a process that is not there or paused does not answer. */
+    /** Returns false if the member's process is known to be stopped or paused, so that querying it is pointless. */
     boolean mayAnswer() {
         return process == null || process == NodeProcess.State.RUNNING;
     }

@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The states that the nodes were seen in, over several looks.
+ * The state digests that the nodes reported over several polls.
  *
- * <p>Digests can only be compared at one log index, and while there is traffic no two nodes are ever asked at the very
- * same one. Remembering what each look saw finds an index that all of them passed.
+ * <p>Digests are comparable only at the same log index, and under write traffic a single poll rarely finds two nodes at the same index.
+ * Retaining the results of all polls finds an index that every node has reported.
  */
 final class SeenStates {
     private final NavigableMap<Long, Map<String, StatePosition>> byIndex = new TreeMap<>();
@@ -20,7 +20,7 @@ final class SeenStates {
         byIndex.computeIfAbsent(position.logIndex(), index -> new HashMap<>()).put(nodeId, position);
     }
 
-    /** The states of all these nodes at the highest log index at which each of them was seen. */
+    /** Returns the digests at the highest log index that all the given nodes have reported, or empty if there is no such index. */
     Optional<Map<String, StatePosition>> findCommon(Set<String> nodeIds) {
         return byIndex.descendingMap().values().stream()
                 .filter(seen -> seen.keySet().containsAll(nodeIds))

@@ -3,11 +3,10 @@ package io.serviceregistry.cli.cluster;
 import io.serviceregistry.client.NodeStatus;
 
 /**
- * One state of a node.
+ * A node's revision and state digest at one log index.
  *
- * @param logIndex how far it had applied the log
- * @param revision the revision there
- * @param digest the digest of every replicated field there
+ * @param logIndex the index of the last applied log entry
+ * @param digest the digest of all replicated state at that index
  */
 public record StatePosition(long logIndex, long revision, String digest) {
     static StatePosition of(NodeStatus status) {

@@ -1,6 +1,4 @@
-/**
- * What the nodes say of themselves, put together: who leads, who is healthy, and whether all hold the same state.
- */
+/** Combines the status of all nodes into one report: the leader, each member's health, and whether all have the same state. */
 @NullMarked
 package io.serviceregistry.cli.cluster;
 

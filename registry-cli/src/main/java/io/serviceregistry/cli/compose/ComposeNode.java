@@ -1,10 +1,10 @@
 package io.serviceregistry.cli.compose;
 
 /**
- * A node in a container.
+ * A registry node that runs in a Docker Compose container.
  *
- * @param id the node's id
- * @param service what the project calls it
- * @param container its container now: another one once it was made anew
+ * @param id the node id
+ * @param service the name of the Compose service
+ * @param container the id of the current container, which changes if the container is recreated
  */
 public record ComposeNode(String id, String service, String container) {}

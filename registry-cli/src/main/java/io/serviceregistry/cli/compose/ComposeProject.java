@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The nodes of one project, in whatever state they are. Asks the engine anew at every question. Used by one thread. */
+/** Controls the registry nodes of a Docker Compose project, in any state. Queries Docker on every call. Not thread-safe. */
 public final class ComposeProject {
-    /** By it a container is known to be a node's, and which. */
+    /** The environment variable that marks a container as a registry node and gives its node id. */
     private static final String NODE_ID = "REGISTRY_NODE_ID=";
 
     private static final String INSPECTED =
             "{{index .Config.Labels \"com.docker.compose.service\"}}{{range .Config.Env}}\n{{.}}{{end}}";
 
-    /** Of registryctl, for files of no use and for a refused caller: waiting mends neither. */
+    /** The exit codes of registryctl for unusable files and for denied access. Retrying does not fix either. */
     private static final Set<Integer> LASTING_EXIT_CODES = Set.of(2, 7);
 
     private final Program docker;
@@ -27,10 +27,9 @@ public final class ComposeProject {
     }
 
     /**
-     * The project that Compose finds with these options of its own, such as {@code --file}, and in the environment and the working
-     * directory otherwise.
+     * Returns the project that Compose selects from the given options, such as {@code --file}, the environment and the working directory.
      *
-     * @throws ComposeException when there is no Compose
+     * @throws ComposeException if Docker Compose is not installed
      */
     public static ComposeProject find(List<String> options) {
         Program docker = new Program(List.of("docker"));
@@ -45,7 +44,7 @@ public final class ComposeProject {
         throw new ComposeException("neither 'docker compose' nor 'docker-compose' can be run");
     }
 
-    /** The nodes that have a container, by id. */
+    /** Returns the nodes that have a container, sorted by node id. */
     public List<ComposeNode> nodes() {
         List<ComposeNode> nodes = new ArrayList<>();
         for (String container : compose.demand("ps", "-q").lines().toList()) {
@@ -66,24 +65,20 @@ public final class ComposeProject {
                 .map(line -> new ComposeNode(line.substring(NODE_ID.length()), lines.get(0), container));
     }
 
-    /**
-     * Stops a node in good order, for which it has the time that the project gives it.
-     *
-     * @return its exit code; 0 when it stopped by itself
-     */
+    /** Stops a node gracefully, within the project's stop grace period, and returns its exit code, which is 0 after a clean shutdown. */
     public int stop(ComposeNode node) {
         compose.demand("stop", node.service());
         return Integer.parseInt(docker.demand("inspect", "--format", "{{.State.ExitCode}}", node.container())
                 .strip());
     }
 
-    /** Starts a node that was stopped, in its container. */
+    /** Starts a stopped node in its existing container. */
     public ComposeNode start(ComposeNode node) {
         compose.demand("start", node.service());
         return node;
     }
 
-    /** Starts a node that was stopped, in a new container of the image and the settings as they are now; builds nothing. */
+    /** Starts a stopped node in a new container with the current image and settings. Does not build the image. */
     public ComposeNode recreate(ComposeNode node) {
         compose.demand("up", "-d", "--no-deps", "--no-build", "--force-recreate", node.service());
         return nodes().stream()
@@ -92,15 +87,15 @@ public final class ComposeProject {
                 .orElseThrow(() -> new ComposeException("there is no container of " + node.service() + " any more"));
     }
 
-    /** What can be done to the nodes' containers. */
+    /** Returns a fault injector for the nodes' containers. */
     public ContainerFaults faults() {
         return new ContainerFaults(docker, new Program(List.of("nsenter")));
     }
 
     /**
-     * Where this machine reaches a port of a node.
+     * Returns the address at which this machine reaches a container port of a node.
      *
-     * @throws ComposeException when the port is not published
+     * @throws ComposeException if the port is not published
      */
     public String published(ComposeNode node, int port) {
         return docker.demand("port", node.container(), Integer.toString(port))
@@ -111,7 +106,7 @@ public final class ComposeProject {
                 .orElseThrow(() -> new ComposeException("port " + port + " of " + node.id() + " is not published"));
     }
 
-    /** What {@code cluster status} says in a node's container, as JSON; empty when nothing can be run there. */
+    /** Runs {@code cluster status} in a node's container and returns its JSON output, or empty if the command cannot run there. */
     public Optional<Status> status(ComposeNode node, LentCredentials credentials) {
         Program.Ended ended =
                 credentials.exec(docker, node.container(), "registryctl", "--output", "json", "cluster", "status");
@@ -122,10 +117,10 @@ public final class ComposeProject {
     }
 
     /**
-     * What a node says of its cluster.
+     * The result of {@code cluster status} in a node's container.
      *
-     * @param allWell all nodes serve, one leads, and all have one state
-     * @param json the answer
+     * @param allWell whether all nodes are serving, there is one leader, and all state digests are equal
+     * @param json the command's output
      */
     public record Status(boolean allWell, String json) {}
 }

@@ -1,20 +1,20 @@
 package io.serviceregistry.cli.compose;
 
-/** What can be done to a node's container. */
+/** A kind of fault that can be injected into a node's container. */
 public enum ContainerFault {
-    /** Its process is killed; it is started again. */
+    /** Kills the node's process, and later restarts it. */
     KILL("kill"),
-    /** Its processes are stopped in their tracks. */
+    /** Freezes all processes of the container. */
     PAUSE("pause"),
-    /** Its container is taken off its networks: neither nodes nor clients reach it. */
+    /** Disconnects the container from its networks, so that neither nodes nor clients can reach it. */
     DISCONNECT("disconnection"),
-    /** A third of the packets that come in are dropped. Needs root on the machine of the engine, {@code nsenter} and {@code iptables}. */
+    /** Drops a third of the incoming packets. Requires root on the Docker host, {@code nsenter} and {@code iptables}. */
     LOSS("packet loss"),
-    /** The node is killed, and its log ends in a half-written record, as after a power cut. */
+    /** Kills the node and appends a torn record to its log, as after a power failure. */
     TEAR("torn write"),
-    /** The node is killed, and a bit of its log is flipped. */
+    /** Kills the node and flips one bit of its log. */
     DAMAGE("damaged log"),
-    /** The node is killed, and its data directory is emptied. Needs automatic member replacement. */
+    /** Kills the node and empties its data directory. Requires automatic member replacement. */
     WIPE("wiped disk");
 
     private final String text;

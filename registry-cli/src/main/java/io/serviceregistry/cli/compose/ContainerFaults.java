@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Does things to the containers of nodes, and takes them back. Used by one thread at a time. */
+/** Injects faults into the containers of nodes, and reverts them. Not thread-safe. */
 public final class ContainerFaults {
     private static final String NETWORKS = "{{range $name, $network := .NetworkSettings.Networks}}{{$name}}\n{{end}}";
     private static final String LOSE = " INPUT ! -i lo -m statistic --mode random --probability 0.33 -j DROP";
@@ -57,11 +57,7 @@ public final class ContainerFaults {
         return volumes.computeIfAbsent(node, key -> NodeVolume.of(docker, key));
     }
 
-    /**
-     * Begins a fault.
-     *
-     * @return ends it; to be run once
-     */
+    /** Injects a fault, and returns an action that reverts it. The action must be run exactly once. */
     public Runnable begin(ContainerFault fault, ComposeNode node, RandomGenerator random) {
         String container = node.container();
         switch (fault) {
@@ -78,7 +74,7 @@ public final class ContainerFaults {
                         .filter(line -> !line.isBlank())
                         .toList();
                 networks.forEach(network -> docker.demand("network", "disconnect", network, container));
-                // The engine forgets by which name others find it.
+                // Restore the service name as an alias, because Docker drops network aliases on disconnect.
                 return () -> networks.forEach(
                         network -> docker.demand("network", "connect", "--alias", node.service(), network, container));
             }

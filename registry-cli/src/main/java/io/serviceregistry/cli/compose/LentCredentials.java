@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a command in a container gets for as long as it runs. Contents travel in the environment, since other users see command lines,
- * and become files in {@code /dev/shm}, which even a read-only container may write.
+ * Passes credentials to one command in a container for as long as it runs. They are sent in environment variables, because other users can
+ * see command lines, and are written to files in {@code /dev/shm}, which is writable even in a read-only container.
  */
 public final class LentCredentials {
-    /** Of a file: Linux takes 128 KiB in a variable, and a byte takes four there. */
+    /** Maximum size of a file in bytes. Linux limits an environment variable to 128 KiB, and each byte is encoded as four. */
     public static final int MAX_BYTES = 32_000;
 
     private static final String UNPACK = """
@@ -22,16 +22,15 @@ public final class LentCredentials {
 
     private final Map<String, String> environment = new TreeMap<>();
 
-    /** Nothing yet. */
     public LentCredentials() {}
 
-    /** The variable will name a file with this content. */
+    /** Adds an environment variable that holds the path of a temporary file with the given content. */
     public void addFile(String variable, byte[] content) {
         addValue(variable, HexFormat.of().withPrefix("\\x").formatHex(content));
         environment.merge("LENT_FILES", variable, (former, more) -> former + ' ' + more);
     }
 
-    /** The variable will have this value. */
+    /** Adds an environment variable with the given value. */
     public void addValue(String variable, String value) {
         environment.put(variable, value);
     }

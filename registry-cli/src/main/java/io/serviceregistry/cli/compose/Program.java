@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** A program with its first arguments, run again and again. */
+/** An external program with fixed leading arguments, which can be run repeatedly. */
 record Program(List<String> beginning) {
     /**
-     * How a run ended.
+     * The result of running an external program.
      *
-     * @param out what it said on standard output
-     * @param lastWords the last line that it said on standard error; empty when it said none
+     * @param out the standard output
+     * @param lastWords the last non-blank line of standard error, or the empty string if there is none
      */
     record Ended(int exitCode, String out, String lastWords) {}
 
@@ -21,12 +21,12 @@ record Program(List<String> beginning) {
         beginning = List.copyOf(beginning);
     }
 
-    /** Runs it to its end. */
+    /** Runs the program and waits for it to exit. */
     Ended run(String... arguments) {
         return runWith(Map.of(), arguments);
     }
 
-    /** The same, with more variables. */
+    /** Runs the program with additional environment variables and waits for it to exit. */
     Ended runWith(Map<String, String> environment, String... arguments) {
         return run(builder -> builder.environment().putAll(environment), arguments);
     }
@@ -59,7 +59,7 @@ record Program(List<String> beginning) {
         }
     }
 
-    /** The same; what it said on standard output, when it ended well. */
+    /** Runs the program and returns its standard output. Throws {@link ComposeException} if the exit code is not 0. */
     String demand(String... arguments) {
         return demandWith(builder -> {}, arguments);
     }
@@ -74,7 +74,7 @@ record Program(List<String> beginning) {
         return ended.out();
     }
 
-    /** Whether there is such a program, and it ends well. */
+    /** Returns true if the program can be started and exits with code 0. */
     boolean works(String... arguments) {
         try {
             return run(arguments).exitCode() == 0;

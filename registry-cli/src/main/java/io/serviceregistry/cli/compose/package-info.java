@@ -1,6 +1,6 @@
 /**
- * A cluster in containers that Docker Compose keeps: which of its containers are nodes, and how one is stopped, started and asked.
- * Goes through the programs that operators use; how the cluster is, its nodes say themselves, in their containers.
+ * Operates a cluster that runs under Docker Compose: finds the nodes' containers, stops and starts them, and injects faults. Uses the same
+ * command-line tools as operators, and gets the cluster status by running registryctl inside a node's container.
  */
 @NullMarked
 package io.serviceregistry.cli.compose;

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** One command at a time starts and stops the nodes of a folder. Released by the system when the command dies. */
+/** A file lock that lets only one command at a time start or stop a local cluster's nodes. The OS releases it if the process dies. */
 final class ClusterLock implements AutoCloseable {
     static final String FILE = "cluster.lock";
 
@@ -18,7 +18,7 @@ final class ClusterLock implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Takes the lock, or says that another command has it. */
+    /** Acquires the lock, or throws {@link LocalClusterException} if another command holds it. */
     static ClusterLock take(StateFolder folder) {
         try {
             Files.createDirectories(folder.root());
@@ -48,7 +48,7 @@ final class ClusterLock implements AutoCloseable {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // held by this very process
+            return null; // already held by this process
         }
     }
 }

@@ -5,35 +5,35 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * How many nodes the local cluster has and where they listen. How many is fixed once the cluster exists: its
- * nodes know each other. Where they listen changes with a move of all.
+ * The size, ports and security settings of a local cluster. The size is fixed once the cluster exists, because every node stores the member
+ * list. The ports change only if all nodes are moved together.
  *
  * @param nodeCount 3 or 5
- * @param portOffset added to every port
- * @param clusterId of which cluster the nodes are; fixed as well
- * @param tls whether the nodes require TLS; changes while all are stopped
- * @param secure whether callers need rights too; never taken back, as the data says so from then on
- * @param allApis whether the nodes serve every {@link LocalApi}; changes while all are stopped
+ * @param portOffset the number added to every port
+ * @param clusterId the cluster id, also fixed
+ * @param tls whether the nodes require TLS; can change while all nodes are stopped
+ * @param secure whether access control is enforced; cannot be turned off, because it is recorded in the replicated state
+ * @param allApis whether the nodes serve every {@link LocalApi}; can change while all nodes are stopped
  */
 public record ClusterPlan(
         int nodeCount, int portOffset, String clusterId, boolean tls, boolean secure, boolean allApis) {
-    /** Of a cluster that began with an empty registry. */
+    /** The cluster id of a local cluster that was not restored from a backup. */
     public static final String LOCAL = "local";
 
     static final int MAX_NODES = 5;
     private static final int MAX_PORT_OFFSET = 57_000; // keeps every port below 65,536
 
-    /** Of a cluster that begins with an empty registry. */
+    /** Describes a new, empty cluster with the default cluster id. */
     public ClusterPlan(int nodeCount, int portOffset) {
         this(nodeCount, portOffset, LOCAL);
     }
 
-    /** Of a cluster that speaks plaintext. */
+    /** Describes a cluster without TLS. */
     public ClusterPlan(int nodeCount, int portOffset, String clusterId) {
         this(nodeCount, portOffset, clusterId, false);
     }
 
-    /** Of a cluster that is open. */
+    /** Describes a cluster that does not enforce access control. */
     public ClusterPlan(int nodeCount, int portOffset, String clusterId, boolean tls) {
         this(nodeCount, portOffset, clusterId, tls, false, false);
     }
@@ -56,34 +56,34 @@ public record ClusterPlan(
         }
     }
 
-    /** The same cluster at other ports. */
+    /** Returns a copy with a different port offset. */
     public ClusterPlan elsewhere(int otherPortOffset) {
         return new ClusterPlan(nodeCount, otherPortOffset, clusterId, tls, secure, allApis);
     }
 
-    /** The same cluster with or without TLS. */
+    /** Returns a copy with TLS required or disabled. */
     public ClusterPlan withTls(boolean required) {
         return new ClusterPlan(nodeCount, portOffset, clusterId, required, secure, allApis);
     }
 
-    /** The same cluster with TLS and rights. */
+    /** Returns a copy with TLS required and access control enforced. */
     public ClusterPlan secured() {
         return new ClusterPlan(nodeCount, portOffset, clusterId, true, true, allApis);
     }
 
-    /** Returns the same cluster with or without the optional APIs. */
+    /** Returns a copy with the optional APIs enabled or disabled. */
     public ClusterPlan withAllApis(boolean enabled) {
         return new ClusterPlan(nodeCount, portOffset, clusterId, tls, secure, enabled);
     }
 
-    /** The nodes in the order of their ids. */
+    /** Returns the nodes, sorted by id. */
     public List<LocalNode> nodes() {
         return IntStream.rangeClosed(1, nodeCount)
                 .mapToObj(number -> new LocalNode(number, portOffset))
                 .toList();
     }
 
-    /** The node of that id. */
+    /** Returns the node with the given id, or empty if there is none. */
     public Optional<LocalNode> findNode(String id) {
         return nodes().stream().filter(node -> node.id().equals(id)).findFirst();
     }

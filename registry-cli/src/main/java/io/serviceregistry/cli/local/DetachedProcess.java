@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Starts processes that outlive the command and its terminal. */
+/** Starts background processes that outlive registryctl and its terminal. */
 final class DetachedProcess {
     private static final List<Path> SETSID = List.of(Path.of("/usr/bin/setsid"), Path.of("/bin/setsid"));
     private static final File NOTHING = new File("/dev/null");
 
     private DetachedProcess() {}
 
-    /** Starts it in that folder, writes down which process it is, and lets go of it. */
+    /** Starts a command in the given working directory and writes its pid file, without waiting for it. */
     static void start(
             List<String> command,
             Map<String, String> variables,
@@ -34,11 +34,12 @@ final class DetachedProcess {
                 .redirectError(errors);
         builder.environment().putAll(variables);
         Process process = builder.start();
-        Instant started = process.info().startInstant().orElse(Instant.EPOCH); // gone already: never ours again
+        // already exited: EPOCH matches no process
+        Instant started = process.info().startInstant().orElse(Instant.EPOCH);
         new PidFile(process.pid(), started).write(pidFile);
     }
 
-    /** A session of its own, so that neither Ctrl-C nor the end of the terminal reaches the process. Keeps the pid. */
+    /** Returns the setsid or nohup prefix that shields a process from Ctrl-C and from a closed terminal. Both keep the pid. */
     private static List<String> detached() {
         return Stream.concat(SETSID.stream(), Stream.of(Path.of("/usr/bin/nohup")))
                 .filter(Files::isExecutable)

@@ -20,12 +20,12 @@ public enum LocalApi {
         this.basePort = basePort;
     }
 
-    /** Returns the name for messages. */
+    /** Returns the API's display name for messages. */
     public String title() {
         return title;
     }
 
-    /** Returns the section of the node's configuration. */
+    /** Returns the name of the API's section in the node configuration. */
     public String key() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Sees to it that nobody has to think of the certificates and the token of a local cluster. */
+/** Creates and renews the certificates and the operator token of a local cluster automatically. */
 final class LocalCertificates {
     private static final Duration RENEW_BEFORE = Duration.ofDays(30); // well before 'cluster status' warns
     private static final List<String> HOSTS = List.of("localhost", LocalNode.HOST);
 
     private LocalCertificates() {}
 
-    /** Makes what is missing, damaged, about to end or of another cluster id; nothing for a plan without TLS. */
+    /** Issues each certificate that is missing, corrupt, about to expire or for another cluster id. Does nothing if TLS is disabled. */
     static void provide(CertsFolder certs, ClusterPlan plan, Instant now) {
         if (!plan.tls()) {
             return;

@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The nodes of one folder as processes. Every method that changes something holds the folder's lock while it does.
+ * Manages the node processes of a local cluster in one folder. Every method that changes the cluster holds the folder's lock.
  *
- * <p>Knows nothing of what the nodes say: whether they are healthy is asked over gRPC, elsewhere.
+ * <p>This class deals only with processes and files. Node health is queried separately over gRPC.
  */
 public final class LocalCluster {
-    /** After so long a node that was asked to stop is killed. */
+    /** Time allowed for a graceful stop before a node is killed. */
     static final Duration STOP_LIMIT = Duration.ofSeconds(15);
 
-    private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(5); // the system is quick, unless it is swapping
+    private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(5); // signals are fast unless the OS is swapping
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
 
     private final StateFolder folder;
@@ -38,12 +38,14 @@ public final class LocalCluster {
         this.clock = clock;
     }
 
-    /** The cluster that lives in the folder; empty when there is none. */
+    /** Returns the local cluster in the folder, or empty if there is none. */
     public static Optional<LocalCluster> find(StateFolder folder, Clock clock) {
         return folder.findPlan().map(plan -> new LocalCluster(folder, plan, clock));
     }
 
-    /** The cluster that lives in the folder, made now if there is none. Once it has data, only its security and APIs may change. */
+    /**
+     * Returns the local cluster in the folder, creating it if necessary. Once it has data, only its security settings and APIs may change.
+     */
     public static LocalCluster findOrCreate(StateFolder folder, ClusterPlan wanted, Clock clock) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             Optional<ClusterPlan> existing = folder.findPlan();
@@ -68,12 +70,11 @@ public final class LocalCluster {
     }
 
     /**
-     * A cluster that is to begin with a backup, with the data directories of all its nodes; nothing is left of any when it ends with
-     * one that could not be made.
+     * Creates a local cluster by restoring a backup into every node's data directory. If one node fails, all nodes' files are deleted.
      *
-     * @param beside whether the cluster of the backup may go on meanwhile
-     * @param steps hears what is done now, in words
-     * @return how it ended for the last node that it was tried for
+     * @param beside whether the cluster that the backup came from may still be running
+     * @param steps receives progress messages
+     * @return the result for the last node that was attempted
      */
     public static NodeRestore.Ended restore(
             StateFolder folder,
@@ -114,10 +115,10 @@ public final class LocalCluster {
     }
 
     /**
-     * Runs the node program once for each node, until one fails. All nodes must be stopped.
+     * Runs an offline command of the node program once for each node, until one fails. All nodes must be stopped.
      *
      * @param steps receives progress messages
-     * @return how it ended, by node id
+     * @return the results by node id
      */
     public Map<String, NodeRestore.Ended> runOffline(
             NodeJvm jvm, Path distribution, List<String> arguments, Consumer<String> steps) {
@@ -141,49 +142,47 @@ public final class LocalCluster {
         }
     }
 
-    /** How many nodes and where they listen. */
     public ClusterPlan plan() {
         return plan;
     }
 
-    /** Where its files are. */
+    /** Returns the folder that holds the cluster's files. */
     public Path root() {
         return folder.root();
     }
 
-    /** The file of its CA; empty when it speaks plaintext. */
+    /** Returns the path of the CA certificate, or empty if the cluster does not use TLS. */
     public Optional<Path> findRoots() {
         return plan.tls() ? Optional.of(folder.certs().roots()) : Optional.empty();
     }
 
-    /** The file of its operator's token; empty unless it is secure. */
+    /** Returns the path of the operator token, or empty if access control is not enforced or the file is missing. */
     public Optional<Path> findToken() {
         return plan.secure()
                 ? Optional.of(new LocalOperator(folder.certs()).token()).filter(Files::exists)
                 : Optional.empty();
     }
 
-    /** Where none of its processes is, nodes that were started in another way may have its ports. */
+    /** Returns true if any node process is running or paused. If none is, unrelated nodes may be listening on this cluster's ports. */
     public boolean isRunning() {
         return processes().stream().anyMatch(process -> process.state() != NodeProcess.State.STOPPED);
     }
 
-    /** The processes of all nodes, in the order of their ids. */
+    /** Returns the processes of all nodes, sorted by node id. */
     public List<NodeProcess> processes() {
         return plan.nodes().stream().map(this::process).toList();
     }
 
-    /** The process of one node. */
     public NodeProcess process(LocalNode node) {
         return new NodeProcess(plan, node, folder.of(node));
     }
 
     /**
-     * Makes the given nodes run: starts the stopped, resumes the paused, leaves the running and those that their supervisor
-     * is about to start again. Starts none when a port of one is taken.
+     * Starts the given nodes if they are stopped, and resumes them if they are paused. Skips nodes that are running or that their
+     * supervisor is about to restart. Starts no node if any required port is in use.
      *
-     * @param distribution the folder of the node's jars
-     * @param supervision how those that are started now are started again when they end; empty for not at all
+     * @param distribution the folder with the node's jars
+     * @param supervision the restart policy for the nodes started now, or empty for no restarts
      * @return the processes that were started
      */
     public List<NodeProcess> start(
@@ -191,7 +190,7 @@ public final class LocalCluster {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             LocalCertificates.provide(folder.certs(), plan, clock.now());
             nodes.forEach(this::resumeIfPaused);
-            nodes.forEach(node -> process(node).allowRestarts()); // a command that was cut short may have left that
+            nodes.forEach(node -> process(node).allowRestarts()); // an interrupted command may have disabled them
             List<NodeProcess> stopped = nodes.stream()
                     .map(this::process)
                     .filter(NodeProcess::isGone)
@@ -211,7 +210,7 @@ public final class LocalCluster {
         }
     }
 
-    /** Kills a node as a crash would, and keeps it stopped; false when it was not there. */
+    /** Kills a node with SIGKILL, as in a crash, and prevents its restart. Returns false if it was already stopped. */
     public boolean kill(LocalNode node) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             boolean wasThere = !process(node).isGone();
@@ -220,7 +219,7 @@ public final class LocalCluster {
         }
     }
 
-    /** Pauses a node; false when it does not run. */
+    /** Pauses a node with SIGSTOP. Returns false if it is not running. */
     public boolean pause(LocalNode node) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             Optional<OwnedProcess> found = process(node).findProcess();
@@ -229,7 +228,7 @@ public final class LocalCluster {
         }
     }
 
-    /** Resumes a node; false when it is not there. One that runs goes on running. */
+    /** Resumes a paused node; a running node is not affected. Returns false if the node is stopped. */
     public boolean resume(LocalNode node) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             resumeIfPaused(node);
@@ -237,12 +236,12 @@ public final class LocalCluster {
         }
     }
 
-    /** Stops every node in good order, all at once; kills those that have not stopped in time. */
+    /** Stops all nodes gracefully and concurrently, and kills any that do not stop in time. */
     public StopReport stopAll() {
         return stop(plan.nodes());
     }
 
-    /** Stops these nodes in good order, all at once; kills those that have not stopped in time. They stay stopped. */
+    /** Stops the given nodes gracefully and concurrently, and kills any that do not stop in time. They are not restarted. */
     public StopReport stop(List<LocalNode> nodes) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             List<LocalNode> running =
@@ -264,7 +263,7 @@ public final class LocalCluster {
         }
     }
 
-    /** The same cluster at other ports from now on. All nodes must be stopped. */
+    /** Saves a spec with different ports and returns the updated cluster. All nodes must be stopped. */
     public LocalCluster moved(ClusterPlan elsewhere) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
             requireStopped("nothing was moved");
@@ -288,24 +287,24 @@ public final class LocalCluster {
         });
     }
 
-    /** A signal takes effect a little after it was sent. */
+    /** Waits until a node's process reaches the given state, because signals take effect asynchronously. */
     private boolean await(LocalNode node, NodeProcess.State state) {
         return Patience.of(clock, SIGNAL_LIMIT, LOOK_INTERVAL)
                 .await(() -> process(node).state() == state);
     }
 
-    /** The supervisor starts the node, a moment after it was started itself. */
+    /** Waits until a newly started supervisor has started its node. */
     private void awaitBegun(NodeProcess process) {
         Patience.of(clock, SIGNAL_LIMIT, LOOK_INTERVAL)
                 .await(() -> process.state() != NodeProcess.State.STOPPED || !process.isSupervised());
     }
 
     /**
-     * Ends nodes together with their supervisors, which end by themselves once their nodes have ended and are to be kept
-     * stopped. Looks again and again, because a supervisor may be starting its node at this very moment.
+     * Signals nodes and waits until they and their supervisors have exited. A supervisor exits with its node once restarts are disabled.
+     * Polls repeatedly, because a supervisor may be starting its node at this moment.
      *
-     * @param signal sent once to each process that is found
-     * @return those of which something is left at the limit
+     * @param signal sent once to each node process that is found
+     * @return the nodes whose process or supervisor is still running at the timeout
      */
     private List<LocalNode> end(List<LocalNode> nodes, Consumer<OwnedProcess> signal, Duration limit) {
         nodes.forEach(node -> process(node).keepStopped());
@@ -324,7 +323,7 @@ public final class LocalCluster {
 
     private static void askToStop(OwnedProcess process) {
         process.terminate();
-        process.resume(); // a paused process takes no signal but this one
+        process.resume(); // a paused process handles SIGTERM only after SIGCONT
     }
 
     private static List<String> ids(List<LocalNode> nodes) {
@@ -332,10 +331,10 @@ public final class LocalCluster {
     }
 
     /**
-     * How stopping went.
+     * The result of stopping nodes.
      *
-     * @param stopped the nodes that ran
-     * @param killed those among them that did not stop in time and were killed
+     * @param stopped the ids of the nodes that were running
+     * @param killed the ids of those nodes that did not stop in time and were killed
      */
     public record StopReport(List<String> stopped, List<String> killed) {}
 }

@@ -1,10 +1,9 @@
 package io.serviceregistry.cli.local;
 
-/** The local cluster cannot do what was asked; the message is one line that says why and what to do. */
+/** Thrown if an operation on a local cluster fails. The message is one line with the cause and the remedy. */
 public final class LocalClusterException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** With the line for the user. */
     public LocalClusterException(String message) {
         super(message);
     }

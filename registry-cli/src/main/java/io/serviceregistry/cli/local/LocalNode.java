@@ -4,13 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * One node of the local cluster: its id and where it listens, all on the loopback address.
+ * The id and listen addresses of one node of a local cluster. All addresses are on loopback.
  *
- * @param number 1 to 5
- * @param portOffset added to every port, so that several clusters fit on one machine
+ * @param number the node's number, 1 to 5
+ * @param portOffset the number added to every port, so that several clusters can run on one machine
  */
 public record LocalNode(int number, int portOffset) {
-    /** Where every local node listens. */
+    /** The address on which every local node listens. */
     public static final String HOST = "127.0.0.1";
 
     public LocalNode {
@@ -19,32 +19,32 @@ public record LocalNode(int number, int portOffset) {
         }
     }
 
-    /** The node id: n1 to n5. */
+    /** Returns the node id, n1 to n5. */
     public String id() {
         return "n" + number;
     }
 
-    /** Where it takes clients' calls. */
+    /** Returns the address of the node's gRPC API for clients. */
     public String grpcAddress() {
         return address(7400);
     }
 
-    /** Where it takes clients' calls by HTTP. */
+    /** Returns the address of the node's HTTP API for clients. */
     public String httpAddress() {
         return address(7500);
     }
 
-    /** Where it takes other nodes' calls. */
+    /** Returns the address for node-to-node calls. */
     public String peerAddress() {
         return address(7700);
     }
 
-    /** Where it takes Raft's calls. */
+    /** Returns the address for Raft traffic. */
     public String raftAddress() {
         return address(7600);
     }
 
-    /** The ports it listens on, by what they are for. */
+    /** Returns the node's listen ports, keyed by their display name. */
     public Map<String, Integer> ports() {
         Map<String, Integer> ports = new LinkedHashMap<>();
         ports.put("gRPC", port(7400));

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The first operator of a secure local cluster. His files come and go with its certificates. */
+/** The token of the initial operator of a secure local cluster. Its files are created and deleted with the cluster's certificates. */
 record LocalOperator(CertsFolder certs) {
     private static final String NAME = "local";
 
@@ -16,12 +16,12 @@ record LocalOperator(CertsFolder certs) {
         return certs.root().resolve("operator.token");
     }
 
-    /** The nodes' {@code auth.operators}. */
+    /** Returns the path for the nodes' {@code auth.operators} setting. */
     Path operators() {
         return certs.root().resolve("operators");
     }
 
-    /** Makes a new token when one of the files is missing. Other operators keep their lines. */
+    /** Generates a new token if the token file or the operators file is missing. Entries of other operators are preserved. */
     void provide() {
         if (Files.exists(token()) && Files.exists(operators())) {
             return;

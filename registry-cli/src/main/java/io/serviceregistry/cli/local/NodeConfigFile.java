@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the configuration that a local node is started with. */
+/** Writes the configuration file of a node in a local cluster. */
 final class NodeConfigFile {
     private NodeConfigFile() {}
 
-    /** Writes it, replacing the former. */
+    /** Writes a node's configuration file, replacing any existing one. */
     static void write(ClusterPlan plan, LocalNode node, NodeFolder folder) throws IOException {
         Files.createDirectories(folder.root());
         String tls = plan.tls() ? tls(folder.certs(), node) : "";
@@ -19,11 +19,14 @@ final class NodeConfigFile {
                 ? "auth:\n  mode: closed\n  operators: "
                         + quoted(new LocalOperator(folder.certs()).operators().toString()) + '\n'
                 : "";
-        String checks = "checks:\n  allow: loopback\n"; // its services run on this machine too
+        String checks = "checks:\n  allow: loopback\n"; // a local cluster's services run on loopback too
         Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls + auth + checks + apis(plan, node));
     }
 
-    /** A variable may enable an API too. Consul and Eureka then share the HTTP port, but DNS always needs a port per node. */
+    /**
+     * Returns the YAML for the optional APIs. An environment variable can also enable one; Consul and Eureka then share the HTTP port, but
+     * DNS always needs its own port on each node.
+     */
     static String apis(ClusterPlan plan, LocalNode node) {
         if (!plan.allApis()) {
             int port = LocalApi.DNS.port(node);
@@ -34,7 +37,7 @@ final class NodeConfigFile {
                 .collect(Collectors.joining());
     }
 
-    /** The configuration of one node: the cluster as all nodes know it, then the node itself. */
+    /** Returns a node's base configuration as YAML: the member list shared by all nodes, then the node's own settings. */
     static String yaml(ClusterPlan plan, LocalNode node, Path data) {
         StringBuilder yaml = new StringBuilder("# Written by registryctl; replaced at every start of the node.\n");
         yaml.append("cluster:\n  id: ").append(plan.clusterId()).append("\n  members:\n");

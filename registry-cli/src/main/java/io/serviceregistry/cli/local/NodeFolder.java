@@ -4,72 +4,72 @@ import io.serviceregistry.cli.certs.CertsFolder;
 import java.nio.file.Path;
 
 /**
- * The files of one node.
+ * The paths of the files of one local node.
  *
- * @param root the folder that holds them and nothing else
+ * @param root the folder that holds only this node's files
  */
 public record NodeFolder(Path root) {
-    /** What the node is started with. */
+    /** Returns the node's configuration file. */
     public Path config() {
         return root.resolve("node.yaml");
     }
 
-    /** The node's log and snapshots of the registry; the node owns it. */
+    /** Returns the node's data directory, with its Raft log and snapshots. Only the node writes to it. */
     public Path data() {
         return root.resolve("data");
     }
 
-    /** What the node says, run after run. */
+    /** Returns the file to which the node's standard output is appended on every run. */
     public Path log() {
         return root.resolve("node.log");
     }
 
-    /** The end of the log before, when it grew too long. */
+    /** Returns the previous log file, which was rotated because of its size. */
     public Path olderLog() {
         return root.resolve("node.log.1");
     }
 
-    /** What the node, or its JVM, said on standard error in its last run: why it stopped, if it stopped by itself. */
+    /** Returns the file with the standard error of the node's last run, which gives the reason if the node exited on its own. */
     public Path errors() {
         return root.resolve("node.err");
     }
 
-    /** Which process is the node. */
+    /** Returns the node's pid file. */
     public Path pid() {
         return root.resolve("node.pid");
     }
 
-    /** The script that starts the node again when it ends by itself. */
+    /** Returns the supervisor script, which restarts the node if it exits unexpectedly. */
     public Path supervisor() {
         return root.resolve("supervise.sh");
     }
 
-    /** Which process runs that script. */
+    /** Returns the supervisor's pid file. */
     public Path supervisorPid() {
         return root.resolve("supervisor.pid");
     }
 
-    /** What it has had to do. */
+    /** Returns the file in which the supervisor records its restart count and the node's last exit code. */
     public Path supervisorState() {
         return root.resolve("supervisor.state");
     }
 
-    /** When it did what. */
+    /** Returns the supervisor's log file. */
     public Path supervisorLog() {
         return root.resolve("supervisor.log");
     }
 
-    /** While this file is there, the node is not started again. */
+    /** Returns the marker file whose existence prevents the supervisor from restarting the node. */
     public Path keepStopped() {
         return root.resolve("keep-stopped");
     }
 
-    /** The jars of the running node: a build must not replace them under its feet. */
+    /** Returns the folder with the node's own copy of the jars, so that a rebuild cannot replace them while it runs. */
     public Path lib() {
         return root.resolve("lib");
     }
 
-    /** The certificates of its cluster. */
+    /** Returns the certificate folder of the node's cluster. */
     CertsFolder certs() {
         return new CertsFolder(root.resolveSibling(StateFolder.CERTS));
     }

@@ -5,32 +5,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The command line of a node. The launcher chooses the JVM flags, so a local node runs like an installed one.
+ * Builds the command line of a local node. The launcher script chooses the JVM flags, so a local node runs like an installed one.
  *
  * @param javaHome the JDK or JRE that runs the node
  * @param launcher the script {@code bin/registry-node}
  */
 public record NodeJvm(Path javaHome, Path launcher) {
-    /** Returns the Java that runs this program, and the launcher that {@code bin/registryctl} has found. */
+    /** Uses the Java installation that runs registryctl, and the launcher that {@code bin/registryctl} has found. */
     public static NodeJvm ofThisProcess() {
         return new NodeJvm(
                 Path.of(System.getProperty("java.home", "")),
                 Path.of(System.getProperty("registryctl.node-launcher", "registry-node")));
     }
 
-    /** The command that becomes the node. */
+    /** Returns the command that starts the node. */
     List<String> command(NodeFolder folder) {
         return command(folder.lib(), folder.config());
     }
 
-    /** Returns the command that works on the data directory of a stopped node, and exits. */
+    /** Returns the command that runs an offline operation on the data directory of a stopped node. */
     List<String> offlineCommand(Path lib, Path config, List<String> arguments) {
         List<String> command = command(lib, config);
         command.addAll(arguments);
         return command;
     }
 
-    /** Names bash, because env would take a launcher with "=" in its path for another variable. */
+    /** Runs the launcher through bash, because env would treat a launcher path that contains "=" as a variable assignment. */
     private List<String> command(Path lib, Path config) {
         return new ArrayList<>(List.of(
                 "/usr/bin/env",

@@ -17,11 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * The process of one local node: whether it is there, and starting it. Looks at the system anew at every question.
- */
+/** Inspects and starts the process of one local node. Caches nothing: every call queries the operating system. */
 public final class NodeProcess {
-    private static final long MAX_LOG_BYTES = 16L << 20; // checked at a start; two of these are kept
+    private static final long MAX_LOG_BYTES = 16L << 20; // checked at startup; one rotated log is kept
 
     private final ClusterPlan plan;
     private final LocalNode node;
@@ -33,31 +31,30 @@ public final class NodeProcess {
         this.folder = folder;
     }
 
-    /** What a node's process can be. */
+    /** The state of a node's process. */
     public enum State {
-        /** There is none. */
+        /** The process does not exist. */
         STOPPED,
-        /** It runs. */
+        /** The process is running. */
         RUNNING,
-        /** It is there, stopped by a signal, and answers nobody until resumed. */
+        /** The process is suspended by SIGSTOP, and does not respond until it is resumed. */
         PAUSED
     }
 
-    /** Which node this is the process of. */
     public LocalNode node() {
         return node;
     }
 
-    /** What the process is now. */
+    /** Returns the current state of the node's process. */
     public State state() {
         return findProcess()
                 .map(process -> process.isPaused() ? State.PAUSED : State.RUNNING)
                 .orElse(State.STOPPED);
     }
 
-    /** Whether nothing of it is left: no process, and nobody who would start one. */
+    /** Returns true if neither the node's process nor its supervisor is running. */
     public boolean isGone() {
-        // In this order: a supervisor that is gone has started its last.
+        // Check the supervisor first: once it has exited, no new node process can appear.
         return !isSupervised() && state() == State.STOPPED;
     }
 
@@ -69,7 +66,7 @@ public final class NodeProcess {
         return OwnedProcess.find(folder.pid(), folder.config().toString());
     }
 
-    /** Why it could not listen, if a port of it is taken by somebody else. */
+    /** Returns an error message if another process uses one of the node's ports, or empty if all are free. */
     Optional<String> findBusyPort() {
         Map<String, Integer> ports = new LinkedHashMap<>(node.ports());
         if (plan.allApis()) {
@@ -86,17 +83,17 @@ public final class NodeProcess {
         return Optional.empty();
     }
 
-    /** Whether its supervisor is there, which starts it again should it end. */
+    /** Returns true if a supervisor is running that restarts the node if it exits. */
     public boolean isSupervised() {
         return findSupervisor().isPresent();
     }
 
-    /** What its supervisor has had to do; empty without one. */
+    /** Returns the state recorded by the node's supervisor, or empty if the node has no supervisor. */
     public Optional<Restarts> findRestarts() {
         return Restarts.read(folder.supervisorState());
     }
 
-    /** From here on it is not started again: once it has ended, its supervisor ends too. */
+    /** Disables restarts of the node, so that its supervisor exits when the node does. */
     void keepStopped() {
         try {
             if (Files.isDirectory(folder.root()) && !Files.exists(folder.keepStopped())) {
@@ -107,7 +104,7 @@ public final class NodeProcess {
         }
     }
 
-    /** It may be started again. */
+    /** Allows the supervisor to restart the node. */
     void allowRestarts() {
         try {
             Files.deleteIfExists(folder.keepStopped());
@@ -117,9 +114,9 @@ public final class NodeProcess {
     }
 
     /**
-     * Starts it, from its own copy of the jars, and lets go of it. Must be stopped, without a supervisor.
+     * Starts the node in the background from its own copy of the jars. Neither the node nor its supervisor may be running.
      *
-     * @param supervision how it is started again when it ends; empty for not at all
+     * @param supervision the restart policy, or empty for no restarts
      */
     void start(NodeJvm jvm, Path distribution, Optional<Supervision> supervision) {
         try {
@@ -157,13 +154,13 @@ public final class NodeProcess {
         }
     }
 
-    /** The last things it said before it ended: its one-line explanation, or the end of its log. */
+    /** Returns the last lines of the node's standard error, which explain why it exited, or of its log if standard error is empty. */
     public List<String> lastWords(int maxLines) {
         List<String> errors = tail(folder.errors(), maxLines);
         return errors.isEmpty() ? tail(folder.log(), maxLines) : errors;
     }
 
-    /** Where all that it said is. */
+    /** Returns the path of the node's log file. */
     public Path log() {
         return folder.log();
     }
@@ -178,9 +175,10 @@ public final class NodeProcess {
                     Files.createLink(copy, jar);
                 } catch (IOException | UnsupportedOperationException e) {
                     if (Files.isWritable(distribution)) {
-                        Files.copy(jar, copy); // another file system
+                        Files.copy(jar, copy); // hard links cannot cross file systems
                     } else {
-                        // An installed package: no build replaces its jars, and its class archive does not fit copies.
+                        // In an installed package no build replaces the jars, and the class data archive is invalid for
+                        // copies.
                         Files.createSymbolicLink(copy, jar.toAbsolutePath());
                     }
                 }

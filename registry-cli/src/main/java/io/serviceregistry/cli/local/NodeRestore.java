@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Runs the node program to convert between a data directory and a backup: only the node knows their formats. */
+/** Runs the node program offline to convert between a data directory and a backup, because only the node implements their formats. */
 public final class NodeRestore {
     private static final int USAGE = 2;
     private static final int CONFIG = 10;
@@ -17,34 +17,34 @@ public final class NodeRestore {
     private NodeRestore() {}
 
     /**
-     * How it ended.
+     * The result of an offline run of the node program.
      *
-     * @param exitCode the node's, as docs/runbooks.md lists them
-     * @param lastWords one line for people
+     * @param exitCode the node's exit code, as listed in docs/runbooks.md
+     * @param lastWords a one-line message for the user
      */
     public record Ended(int exitCode, String lastWords) {
-        /** Whether the directory is there. */
+        /** Returns true if the offline command succeeded. */
         public boolean isDone() {
             return exitCode == 0;
         }
 
-        /** Whether the configuration is what is wrong. */
+        /** Returns true if the command failed because of invalid arguments or an invalid configuration. */
         public boolean isConfigurationWrong() {
             return exitCode == USAGE || exitCode == CONFIG;
         }
 
-        /** Whether the cluster of the backup still runs. */
+        /** Returns true if the command failed because the cluster that the backup came from is still running. */
         public boolean isOldClusterThere() {
             return exitCode == OLD_CLUSTER_RUNS;
         }
     }
 
-    /** Returns the arguments that restore a backup; {@code beside} allows its cluster to run meanwhile. */
+    /** Returns the arguments that restore a backup. {@code beside} allows the cluster that the backup came from to be still running. */
     public static List<String> restore(Path backup, boolean beside) {
         return arguments("--restore", backup, beside);
     }
 
-    /** Returns the arguments that replace a node's data by a backup of its own cluster. */
+    /** Returns the arguments that replace a node's data with a backup of its own cluster. */
     public static List<String> recover(Path backup, boolean beside) {
         return arguments("--recover", backup, beside);
     }
@@ -54,16 +54,16 @@ public final class NodeRestore {
         return arguments("--salvage", backup, false);
     }
 
-    /** The path is absolute, because the node takes "-" for a stream. */
+    /** Passes the backup's absolute path, because the node would interpret "-" as a standard stream. */
     private static List<String> arguments(String option, Path backup, boolean beside) {
         String file = backup.toAbsolutePath().toString();
         return beside ? List.of(option, file, "--beside-old") : List.of(option, file);
     }
 
     /**
-     * Runs the node to its end.
+     * Runs the node program and waits for it to exit.
      *
-     * @param steps hears what the node says, line by line, but its last words
+     * @param steps receives each line of the node's standard output except the last
      */
     public static Ended run(
             NodeJvm jvm, Path distribution, Path config, List<String> arguments, Consumer<String> steps) {
@@ -82,7 +82,7 @@ public final class NodeRestore {
                     last = line;
                 }
             }
-            // A line, or a few of the JVM's own: they wait in the pipe.
+            // Standard error has at most a few lines, which fit into the pipe buffer until they are read here.
             String error = lastLine(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
             int exitCode = process.waitFor();
             String words = exitCode == 0 || error.isEmpty() ? last : error;

@@ -11,14 +11,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A living process that we started: the only way here to send a signal.
+ * A live process that registryctl started. Signals to local nodes are sent only through this class.
  *
- * <p>It exists only if three things agree: the pid file names the pid, the process of that pid started when the file
- * says, and its command line, where the system shows it, mentions what ours mention. So a pid that went to somebody
- * else's process is never signalled.
+ * <p>A process is accepted only if its pid and start time match the pid file, and its command line, if visible, contains the expected
+ * argument. An unrelated process that reuses the pid is therefore never signalled.
  */
 final class OwnedProcess {
-    /** The system derives the start from the wall clock, which may be set a little between two looks. */
+    /** Allowed difference in a process's start time. The OS derives it from the wall clock, which may be adjusted between two reads. */
     private static final Duration START_TOLERANCE = Duration.ofSeconds(2);
 
     private final ProcessHandle handle;
@@ -27,7 +26,7 @@ final class OwnedProcess {
         this.handle = handle;
     }
 
-    /** The process that the pid file names, if it lives and is ours. */
+    /** Returns the process in the pid file, or empty if it has exited or the pid now belongs to another process. */
     static Optional<OwnedProcess> find(Path pidFile, String mark) {
         return PidFile.read(pidFile)
                 .flatMap(file -> ProcessHandle.of(file.pid()).filter(handle -> isOurs(handle, file.started(), mark)))
@@ -43,22 +42,22 @@ final class OwnedProcess {
         return state(handle.pid()) == 'T';
     }
 
-    /** SIGTERM: stop in good order. */
+    /** Sends SIGTERM to request a graceful shutdown. */
     void terminate() {
         handle.destroy();
     }
 
-    /** SIGKILL: gone at once, as in a crash. */
+    /** Sends SIGKILL, which simulates a crash. */
     void kill() {
         handle.destroyForcibly();
     }
 
-    /** SIGSTOP: alive and silent, as in a long pause of the machine. */
+    /** Sends SIGSTOP, which simulates a long machine pause. */
     void pause() {
         signal("STOP");
     }
 
-    /** SIGCONT: goes on after a pause. */
+    /** Sends SIGCONT to resume a paused process. */
     void resume() {
         signal("CONT");
     }
@@ -73,19 +72,19 @@ final class OwnedProcess {
         return arguments.isEmpty() || arguments.get().contains(mark);
     }
 
-    /** A dead process that nobody has waited for yet still has a pid; it is dead all the same. */
+    /** Returns false if the process has exited, including a zombie process that still has a pid. */
     private static boolean isAlive(long pid) {
         char state = state(pid);
         return state != 'Z' && state != 'X' && state != '?';
     }
 
-    /** The state letter as {@code ps} shows it; '?' when the process is gone. */
+    /** Returns the process state letter as shown by {@code ps}, or '?' if the process does not exist. */
     private static char state(long pid) {
         Path stat = Path.of("/proc", Long.toString(pid), "stat");
         try {
             if (Files.isDirectory(Path.of("/proc/self"))) {
                 String line = Files.readString(stat);
-                return line.charAt(line.lastIndexOf(')') + 2); // the name before it may hold anything
+                return line.charAt(line.lastIndexOf(')') + 2); // the command name may contain ')'
             }
             String shown = run(List.of("ps", "-o", "stat=", "-p", Long.toString(pid)));
             return shown.isEmpty() ? '?' : shown.charAt(0);
@@ -96,11 +95,11 @@ final class OwnedProcess {
 
     private void signal(String name) {
         try {
-            // The shell's own kill: a machine may be without the program of that name.
+            // Use the shell's built-in kill, because the kill program may not be installed.
             run(List.of("/bin/sh", "-c", "kill -s \"$0\" \"$1\"", name, Long.toString(pid())));
         } catch (IOException e) {
             if (!isAlive(pid())) {
-                return; // it ended in between: nobody is left to tell
+                return; // the process has exited in the meantime
             }
             throw new LocalClusterException("cannot send SIG" + name + " to process " + pid() + ": " + e.getMessage());
         }

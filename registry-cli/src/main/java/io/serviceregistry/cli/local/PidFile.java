@@ -10,14 +10,12 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * Which process is the node. A pid alone names any process at all once the node is gone, so its start is kept too. Written
- * here, or by the node's supervisor.
+ * The content of a pid file, written by registryctl or by a node's supervisor. Includes the start time, because pids are reused.
  *
- * @param pid the process id
- * @param started when the process started, as the system tells it
+ * @param started the start time of the process, as reported by the OS
  */
 record PidFile(long pid, Instant started) {
-    /** Reads it; empty when there is none, or none that makes sense. */
+    /** Reads a pid file. Returns empty if it is missing or malformed. */
     static Optional<PidFile> read(Path file) {
         Properties properties = new Properties();
         try {
@@ -26,11 +24,11 @@ record PidFile(long pid, Instant started) {
                     Long.parseLong(properties.getProperty("pid", "")),
                     Instant.ofEpochMilli(Long.parseLong(properties.getProperty("started", "")))));
         } catch (IOException | IllegalArgumentException e) {
-            return Optional.empty(); // then nothing is ours to signal
+            return Optional.empty(); // no process is signalled
         }
     }
 
-    /** Writes it as a whole or not at all. */
+    /** Writes the pid file atomically. */
     void write(Path file) throws IOException {
         Path draft = file.resolveSibling(file.getFileName() + ".new");
         Files.writeString(draft, "pid=" + pid + "\nstarted=" + started.toEpochMilli() + "\n");

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * What the supervisor of a node has had to do since the node was started by a command.
+ * The state of a node's supervisor since registryctl last started the node.
  *
- * @param count so many times it started the node again
- * @param lastExitCode how the node ended last; empty while it has not ended
- * @param gaveUp it has left the node stopped, for ending too often
+ * @param count the number of restarts
+ * @param lastExitCode the node's last exit code, or the empty string if it has not exited
+ * @param gaveUp whether the supervisor stopped restarting the node because it exited too often
  */
 public record Restarts(int count, String lastExitCode, boolean gaveUp) {
-    /** Reads what the supervisor wrote; empty when there is none. */
+    /** Reads the supervisor's state file. Returns empty if it is missing or malformed. */
     static Optional<Restarts> read(Path file) {
         Properties properties = new Properties();
         try {

@@ -14,9 +14,9 @@ import java.util.Properties;
 import java.util.stream.Stream;
 
 /**
- * The folder of a local cluster: its plan, and one folder for each node.
+ * The folder of a local cluster, with its spec and one subfolder for each node.
  *
- * @param root an absolute path; need not exist
+ * @param root an absolute path, which need not exist
  */
 public record StateFolder(Path root) {
     private static final String PLAN = "cluster.properties";
@@ -32,7 +32,7 @@ public record StateFolder(Path root) {
         root = root.toAbsolutePath().normalize();
     }
 
-    /** The plan of the cluster that lives here; empty when there is none. */
+    /** Returns the spec of the cluster in this folder, or empty if there is none. */
     public Optional<ClusterPlan> findPlan() {
         Path file = root.resolve(PLAN);
         if (!Files.exists(file)) {
@@ -55,12 +55,12 @@ public record StateFolder(Path root) {
         }
     }
 
-    /** Its certificates. They are the cluster's own exactly while its plan has TLS. */
+    /** Returns the certificate folder. It belongs to the local cluster only while the cluster's spec has TLS enabled. */
     CertsFolder certs() {
         return new CertsFolder(root.resolve(CERTS));
     }
 
-    /** Makes this the folder of a cluster. */
+    /** Creates the folder if necessary and saves the cluster's spec. Deletes the certificates if the spec turns TLS off. */
     void create(ClusterPlan plan) {
         boolean hadTls = findPlan().map(ClusterPlan::tls).orElse(false);
         if (plan.tls() && !hadTls && Files.exists(certs().root())) {
@@ -87,19 +87,19 @@ public record StateFolder(Path root) {
         }
     }
 
-    /** Whether a node of the cluster was ever started. */
+    /** Returns true if any node of the cluster has ever been started. */
     boolean hasData(ClusterPlan plan) {
         return plan.nodes().stream().anyMatch(node -> Files.exists(of(node).root()));
     }
 
-    /** The folder of a node; need not exist. */
+    /** Returns the folder of a node, which need not exist. */
     public NodeFolder of(LocalNode node) {
         return new NodeFolder(root.resolve(node.id()));
     }
 
     /**
-     * Deletes the cluster's files, and the folder itself if nothing else is in it. Deletes nothing but what a cluster
-     * of this plan has: the folder may be anyone's choice.
+     * Deletes the cluster's files, and the folder itself if it is then empty. Other files are preserved, because the user may have chosen
+     * any folder.
      */
     void delete(ClusterPlan plan) {
         try {
@@ -122,7 +122,7 @@ public record StateFolder(Path root) {
         }
     }
 
-    /** Deletes a folder with all that is in it; follows no links. */
+    /** Deletes a folder recursively, without following symbolic links. */
     static void deleteTree(Path folder) throws IOException {
         if (!Files.exists(folder)) {
             return;

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * How a node that ended by itself is started again: by a shell script beside it, which needs a megabyte where a JVM would
- * need a hundred.
+ * The policy for restarting a local node that exits unexpectedly. A shell script supervises each node, because it needs about one megabyte
+ * of memory, where a JVM would need a hundred.
  *
- * @param limit so many new starts within the window, then the node is left stopped
- * @param window also: a run as long as this makes the pauses short again
- * @param firstPause before the first new start; doubled with each, in whole seconds
- * @param longestPause the pauses grow no longer
+ * @param limit the maximum number of restarts within the window, after which the node stays stopped
+ * @param window the period in which restarts are counted; a run of this length also resets the backoff
+ * @param firstPause the delay before the first restart, in whole seconds; it doubles with each restart
+ * @param longestPause the maximum delay before a restart
  */
 public record Supervision(int limit, Duration window, Duration firstPause, Duration longestPause) {
-    /** What {@code cluster up} does: a crash now and then is survived, a node that cannot live is given up in minutes. */
+    /** The policy of {@code cluster up}: survives occasional crashes, and abandons a crash-looping node within minutes. */
     public static final Supervision DEFAULT =
             new Supervision(10, Duration.ofMinutes(5), Duration.ofSeconds(1), Duration.ofSeconds(8));
 
@@ -31,7 +31,7 @@ public record Supervision(int limit, Duration window, Duration firstPause, Durat
         }
     }
 
-    /** Writes the script that runs this command. */
+    /** Writes the supervisor script that runs the given command under this policy. */
     void write(NodeFolder folder, List<String> command) throws IOException {
         try (InputStream in = Supervision.class.getResourceAsStream(TEMPLATE)) {
             if (in == null) {

@@ -1,9 +1,8 @@
 /**
- * A cluster of real node processes on this machine: where its files are, how its nodes are started, and how they are
- * stopped, killed, paused and resumed.
+ * Runs a cluster of node processes on this machine: manages its files, and starts, stops, kills, pauses and resumes its nodes.
  *
- * <p>Nodes outlive the command that started them. A process is only ever signalled when the pid file, its start and its
- * command line all say that it is ours.
+ * <p>Nodes outlive the command that started them. A process is signalled only if its pid, start time and command line all identify it as a
+ * node that registryctl started.
  */
 @NullMarked
 package io.serviceregistry.cli.local;

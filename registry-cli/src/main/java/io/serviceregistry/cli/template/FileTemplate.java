@@ -23,7 +23,10 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A template, and the services that it names. Its mistakes show when it is read, not when the first instance comes or the last one goes. */
+/**
+ * A Mustache template and the services that it references. It is validated when parsed, so that errors do not first appear when a service
+ * gains its first instance or loses its last.
+ */
 public final class FileTemplate {
     private static final Pattern SERVICE = Pattern.compile("service\\s+(?:([^\\s/]+)/)?([^\\s/]+)(?:\\s+(.+))?");
     private static final Pattern SERVICES = Pattern.compile("services(?:\\s+([^\\s/]+)/)?(?:\\s+(.+))?");
@@ -34,10 +37,10 @@ public final class FileTemplate {
             .escapeHTML(false)
             .strictSections(true)
             .nullValue(InstanceValues.BLANK)
-            // {{.}} of a whole instance or endpoint has no text.
+            // {{.}} on a whole instance or endpoint renders as the placeholder.
             .withFormatter(value -> value instanceof Map ? InstanceValues.BLANK : value.toString())
             .withCollector(
-                    new BasicCollector() { // maps and lists; the default one calls methods by reflection
+                    new BasicCollector() { // only maps and lists; the default calls methods by reflection
                         @Override
                         public <K, V> Map<K, V> createFetcherCache() {
                             return new ConcurrentHashMap<>();
@@ -50,10 +53,10 @@ public final class FileTemplate {
     private final Template template;
 
     /**
-     * Reads a template.
+     * Parses and validates a template.
      *
-     * @param source its name, for messages
-     * @param namespace of the services that name none
+     * @param source the template's name for error messages
+     * @param namespace the namespace for sections that do not specify one
      */
     public FileTemplate(String source, String text, String namespace) {
         this.source = source;
@@ -77,7 +80,7 @@ public final class FileTemplate {
                 .forEach(trial -> render(query -> trial, warning -> {}));
     }
 
-    /** Returns the views that it needs; an empty service means all services of the namespace. */
+    /** Returns the queries that the template's sections need. An empty service name means all services of the namespace. */
     public List<ViewQuery> queries() {
         return List.copyOf(sections.values());
     }
@@ -102,7 +105,7 @@ public final class FileTemplate {
         }
     }
 
-    /** Mustache wants name and selector again at the end of a section; here the word service or services will do. */
+    /** Expands the short closing tags of service sections, because Mustache requires a closing tag to repeat the name and selector. */
     private static String withFullEnds(String text) {
         Deque<String> open = new ArrayDeque<>();
         return SERVICE_TAG.matcher(text).replaceAll(tag -> {

@@ -16,15 +16,15 @@ import java.util.regex.Pattern;
 record Host(String text, boolean isIp) {
     private static final int MAX_NAME = 253;
     private static final Pattern LABEL = Pattern.compile("[a-z0-9_][a-z0-9_-]{0,62}");
-    /** The C library reads 127.1, 010.0.0.1 and 0x7f000001 as addresses, and other resolvers read them differently. */
+    /** Matches a numeric label. libc parses 127.1, 010.0.0.1 and 0x7f000001 as addresses, and other resolvers parse them differently. */
     private static final Pattern NUMBER = Pattern.compile("[0-9]+|0x[0-9a-f]*");
 
     private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
-    /** Without a scope, which names an interface of another machine. */
+    /** Matches an IPv6 address without a scope id. A scope id would name a network interface of another machine. */
     private static final Pattern IPV6 = Pattern.compile("[0-9a-f:]*:([0-9a-f]*|" + IPV4 + ')');
 
-    /** Normalises a host in lower case; returns empty if a proxy cannot connect to it. Looks up no name. */
+    /** Normalises a lower-case host without a DNS lookup. Returns empty if a proxy cannot connect to it. */
     static Optional<Host> parse(String host) {
         if (IPV4.matcher(host).matches() || IPV6.matcher(host).matches()) {
             return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(withoutDottedSuffix(host)))
@@ -43,7 +43,7 @@ record Host(String text, boolean isIp) {
         return (text.contains(":") ? '[' + text + ']' : text) + ':' + port;
     }
 
-    /** Netty accepts an IPv4 suffix only after ::ffff:, but NAT64 addresses have one too. */
+    /** Converts the IPv4 suffix of an IPv6 address to hex. Netty accepts one only after ::ffff:, but NAT64 addresses also have one. */
     private static String withoutDottedSuffix(String address) {
         int start = address.lastIndexOf(':') + 1;
         if (start == 0 || !address.contains(".")) {
@@ -54,7 +54,7 @@ record Host(String text, boolean isIp) {
         return address.substring(0, start) + hex.formatHex(suffix, 0, 2) + ':' + hex.formatHex(suffix, 2, 4);
     }
 
-    /** For 0.0.0.0, HAProxy would forward each request to the address that received it: to itself. */
+    /** Rejects wildcard, multicast and broadcast addresses. For 0.0.0.0, HAProxy would forward each request to itself. */
     private static boolean isUnicast(InetAddress address) {
         return !address.isAnyLocalAddress()
                 && !address.isMulticastAddress()

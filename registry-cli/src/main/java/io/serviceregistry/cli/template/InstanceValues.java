@@ -15,17 +15,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a template sees of instances. Every text of a registrant becomes one word that has no meaning to the syntax of any configuration.
- * That happens here and not in the library's escaper, which a third brace would switch off.
+ * Provides the template variables of instances. Every registrant-supplied string is sanitized to one token with no special meaning in any
+ * configuration syntax, which prevents injection. Mustache's escaper is not used for this, because triple braces bypass it.
  */
 final class InstanceValues {
     static final String NAMES =
             "name, namespace, id, address, host, port, scheme, ip, weight, weight256, zone, tags, tag.NAME, meta.KEY, endpoint.NAME";
 
-    /** In the place of a character that is not plain, and of a text that is empty: a missing word would shift those after it. */
+    /** The placeholder for an unsafe character and for an empty value. An empty value would shift the following tokens of a line. */
     static final String BLANK = "_";
 
-    /** As the longest host name. nginx refuses a whole configuration for one word of 4 KB. */
+    /** Maximum length of a template value, enough for any host name. nginx rejects a whole configuration for one token of 4 KB. */
     private static final int MAX_WORD = 255;
 
     private static final int MAX_HAPROXY_WEIGHT = 256;
@@ -39,10 +39,10 @@ final class InstanceValues {
     }
 
     /**
-     * Returns the values of the instances that have a usable address.
+     * Returns the template variables of each instance that has a usable address.
      *
-     * @param names the names that the template uses
-     * @param warnings receives a line for each address that is left out
+     * @param names the variable names that the template uses
+     * @param warnings receives a line for each address that is skipped
      */
     static List<Map<String, @Nullable Object>> of(
             List<InstanceSpec> instances, Set<String> names, Consumer<String> warnings) {
@@ -60,7 +60,7 @@ final class InstanceValues {
         return all;
     }
 
-    /** Eureka clients register an endpoint named ip beside their host name; it replaces an unusable first endpoint. */
+    /** Returns the address of the first endpoint or, if it is unusable, of the endpoint named ip, which Eureka clients also register. */
     private static Optional<Map<String, Object>> address(InstanceSpec spec, Consumer<String> warnings) {
         return spec.endpoints().stream()
                 .findFirst()
@@ -105,7 +105,7 @@ final class InstanceValues {
                         "scheme", word(uri.scheme()),
                         "ip", host.isIp())));
         if (values.isEmpty()) {
-            // Only the host: the URI may hold a password.
+            // Log only the host, because the URI may contain a password.
             warnings.accept("left out an endpoint of " + spec.key()
                     + parsed.map(uri -> ": host '" + uri.host() + "'").orElse("")
                     + " (expected: a valid host name or a unicast IP address, and a port)");

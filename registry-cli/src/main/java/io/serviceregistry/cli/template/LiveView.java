@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Follows the instances that a section of a template selects. It ends with its client. For one thread. */
+/** Watches the instances that one section of a template selects. It is closed with its client. Not thread-safe. */
 public final class LiveView {
     private final Supplier<ServiceSnapshot> current;
     private final Supplier<WatchState> state;
@@ -27,7 +27,7 @@ public final class LiveView {
         this.awaitSynced = awaitSynced;
     }
 
-    /** Follows one service, or all services of the namespace if the query names none. */
+    /** Starts watching one service, or all services of the namespace if the query has no service name. */
     public static LiveView open(RegistryClient client, ViewQuery query, Clock clock) {
         if (!query.service().isEmpty()) {
             ServiceView view = client.view(query);
@@ -40,17 +40,16 @@ public final class LiveView {
                 () -> snapshots.of(watch.current(), clock.monotonicNanos()), watch::state, watch::awaitSynced);
     }
 
-    /** Returns the same object until something changes. */
+    /** Returns the current snapshot, which is the same object until an instance changes. */
     public ServiceSnapshot current() {
         return current.get();
     }
 
-    /** Returns the state of its watch. */
     public WatchState state() {
         return state.get();
     }
 
-    /** Returns whether a node reports every change. */
+    /** Returns true if the watch is connected to a node and receiving changes. */
     public boolean isConnected() {
         return state() instanceof WatchState.Following;
     }

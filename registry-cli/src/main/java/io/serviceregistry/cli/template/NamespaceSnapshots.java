@@ -13,11 +13,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Turns the states of a namespace watch into snapshots. If the revision goes back, the registry has lost its data or was restored. Missing
- * instances are then retained for their TTL, in which they register again, so that a proxy does not lose all its servers.
+ * Converts the states of a namespace watch into snapshots. If the revision decreases, the registry has lost its data or was restored.
+ * Missing instances are then retained for their TTL, which gives them time to re-register, so that a proxy does not lose all its servers.
  */
 final class NamespaceSnapshots {
-    /** An instance without a TTL does not notice the loss: an operator has to register it again. */
+    /**
+     * Retention time for a lost instance without a TTL. It sends no renewals and cannot detect the loss, so an operator must re-register
+     * it.
+     */
     private static final Duration RETENTION_WITHOUT_TTL = Duration.ofHours(1);
 
     private final Map<InstanceKey, Retained> retained = new HashMap<>();
@@ -26,7 +29,7 @@ final class NamespaceSnapshots {
 
     private record Retained(Instance instance, long untilNanos) {}
 
-    /** Returns the same object until something changes. */
+    /** Returns the snapshot for a watch state. The result is the same object until an instance changes. */
     @SuppressWarnings("ReferenceEquality") // NONE equals the state of an empty registry
     ServiceSnapshot of(WatchedInstances current, long nowNanos) {
         if (current == WatchedInstances.NONE) {

@@ -3,9 +3,9 @@ package io.serviceregistry.cli.template;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Says when a value that keeps changing is to be acted on: the first at once, a later one when it has come to rest. For one thread. */
+/** Debounces a changing value: the first value is due immediately, and later ones after a quiet period without changes. Not thread-safe. */
 public final class QuietPeriod<T> {
-    /** What never comes to rest is due after so many periods. */
+    /** Maximum delay, in quiet periods, for a value that never stops changing. */
     static final int MAX_PERIODS = 5;
 
     static final Duration RETRY = Duration.ofSeconds(5);
@@ -20,7 +20,7 @@ public final class QuietPeriod<T> {
         this.quietNanos = quiet.toNanos();
     }
 
-    /** Takes the value of this moment. True once for each change or run of changes. */
+    /** Records the current value and returns true if it should be processed now, which happens once per change or burst of changes. */
     public boolean isDue(T value, long nowNanos) {
         if (!value.equals(latest)) {
             dueNanos = latest == null ? nowNanos : nowNanos + quietNanos;
@@ -35,7 +35,7 @@ public final class QuietPeriod<T> {
         return due;
     }
 
-    /** Acting has failed: it is due again after a while, even without a change. */
+    /** Makes the value due again after the retry delay, even without a change. Call if processing it failed. */
     public void retry(long nowNanos) {
         pending = true;
         dueNanos = nowNanos + RETRY.toNanos();

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The texts of all files, as the views have them now. For one thread. */
+/** Renders all template files from the current service views. Not thread-safe. */
 public final class Rendering {
     private final Map<Path, FileTemplate> templates;
     private final Function<ViewQuery, ServiceSnapshot> views;
@@ -22,7 +22,7 @@ public final class Rendering {
     private Map<ViewQuery, ServiceSnapshot> rendered = Map.of();
     private Map<Path, String> texts = Map.of();
 
-    /** {@code templates} are by the files that they make. Each warning is reported once while its cause lasts. */
+    /** Creates a renderer for {@code templates}, keyed by output file. Each warning is reported only once while its cause persists. */
     public Rendering(
             Map<Path, FileTemplate> templates, Function<ViewQuery, ServiceSnapshot> views, Consumer<String> warnings) {
         this.templates = templates;
@@ -30,7 +30,7 @@ public final class Rendering {
         this.warnings = warnings;
     }
 
-    /** Empty until the registry has told of every service. From then on a view keeps what it knows through any outage. */
+    /** Returns the rendered text of each file, or empty until every view has synced once. Views keep their data during later outages. */
     public Optional<Map<Path, String>> findTexts() {
         Map<ViewQuery, ServiceSnapshot> known = new HashMap<>();
         templates
@@ -39,7 +39,7 @@ public final class Rendering {
         if (known.values().stream().anyMatch(snapshot -> snapshot.source() == ServiceSnapshot.Source.NONE)) {
             return Optional.empty();
         }
-        if (!known.equals(rendered)) { // a snapshot is the same object until something changes
+        if (!known.equals(rendered)) { // cheap: an unchanged snapshot is the same object
             Map<Path, String> made = new LinkedHashMap<>();
             Set<String> current = new LinkedHashSet<>();
             templates.forEach((file, template) -> made.put(

@@ -9,8 +9,8 @@ import java.util.List;
 /**
  * The instances that a section of a template selects.
  *
- * @param registered the instances in any status
- * @param healthy the instances to call
+ * @param registered the selected instances in any status
+ * @param healthy the selected instances that may receive traffic
  */
 record Selection(List<InstanceKey> registered, List<InstanceSpec> healthy) {
     static Selection of(ServiceSnapshot snapshot) {

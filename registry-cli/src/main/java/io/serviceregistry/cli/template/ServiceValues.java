@@ -11,15 +11,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The values of the section {@code services}: one entry for each service that has an instance in any status, sorted by name. */
+/**
+ * Provides the template variables of the {@code services} section: one entry per service with an instance in any status, sorted by name.
+ */
 final class ServiceValues {
     static final String INSTANCES = "instances";
 
     private ServiceValues() {}
 
     /**
-     * Of services whose names are the same word apart from letter case, only one is returned: nginx would reject the file for a duplicate
-     * upstream. The name that needs the least change wins, so that registering Orders cannot displace orders.
+     * Returns the variables of each service. If sanitized names are equal ignoring case, only one service is returned, because nginx
+     * rejects duplicate upstreams. The name that needs the least change wins, so that registering Orders cannot displace orders.
      */
     static List<Map<String, Object>> of(
             List<InstanceKey> registered, List<InstanceSpec> healthy, Set<String> names, Consumer<String> warnings) {

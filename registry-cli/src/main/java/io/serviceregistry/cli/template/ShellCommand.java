@@ -12,13 +12,16 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A command of the operator that checks or reloads the files. Nothing from the registry gets into it.
+ * An operator-supplied shell command that validates or reloads rendered files. No data from the registry is inserted into it.
  *
- * @param option the name of its option, without dashes
- * @param locale the user's LC_ALL, which the script of this program may have replaced
+ * @param option the name of the command-line option that supplied it, without dashes
+ * @param locale the user's original LC_ALL, which the registryctl launcher may have overridden
  */
 public record ShellCommand(String option, String command, Duration timeout, Optional<String> locale) {
-    /** Runs it with the files as $1, $2 and so on, and its output on standard error; throws a {@link CliException} unless it exits with 0. */
+    /**
+     * Runs the command with the files as $1, $2 and so on, and its output on standard error. Throws {@link CliException} unless it exits
+     * with 0.
+     */
     public void run(List<Path> files) {
         List<String> words = new ArrayList<>(List.of("sh", "-c", "exec </dev/null >&2; " + command, "sh"));
         files.forEach(file -> words.add(file.toString()));
@@ -31,7 +34,7 @@ public record ShellCommand(String option, String command, Duration timeout, Opti
         } catch (IOException e) {
             throw failed("cannot be run: " + e.getMessage());
         }
-        // Not to be interrupted: nobody would see to the end of the shell.
+        // Wait uninterruptibly, because otherwise the shell could be left running.
         process.onExit()
                 .completeOnTimeout(process, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();

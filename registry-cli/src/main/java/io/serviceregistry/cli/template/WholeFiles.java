@@ -23,8 +23,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces files so that a reader finds the old text or the new one. None is replaced before all are on the disk and have passed the check.
- * A {@linkplain BindMounts bind-mounted} file must keep its inode, so it is overwritten in place, which is not atomic.
+ * Replaces files atomically, so that a reader sees either the old or the new content. No file is replaced until all are staged on disk and
+ * have passed validation. A {@linkplain BindMounts bind-mounted} file must keep its inode, so it is overwritten in place, which is not
+ * atomic.
  */
 public final class WholeFiles {
     private final Predicate<Path> keepsInode;
@@ -40,14 +41,14 @@ public final class WholeFiles {
      * Creates a writer.
      *
      * @param inPlace whether to overwrite every existing file in place, for mounts that cannot be detected
-     * @param check receives a file with the new text for each file, in order, and throws to reject them
+     * @param check receives, for each target in order, a file with its new content, and throws to reject them all
      */
     public WholeFiles(boolean inPlace, @Nullable Consumer<List<Path>> check) {
         this.keepsInode = inPlace ? file -> true : new BindMounts(Path.of("/proc"))::contains;
         this.check = check;
     }
 
-    /** Leaves alone those that have their text already, and tells of each other one. A link stays a link. */
+    /** Writes the files whose content differs, and passes each of them to {@code replaced}. Symbolic links are preserved. */
     public void write(Map<Path, String> texts, Consumer<Path> replaced) {
         List<Change> changes = new ArrayList<>();
         try {
@@ -78,7 +79,7 @@ public final class WholeFiles {
         }
     }
 
-    /** Adds the change, if there is one, and returns the file for the check. */
+    /** Stages the new content if it differs from the file's, and returns the path to validate. */
     private Path stage(Path named, byte[] bytes, List<Change> changes) throws IOException {
         boolean exists = Files.exists(named);
         Path file = exists ? named.toRealPath() : named;
@@ -89,16 +90,16 @@ public final class WholeFiles {
             if (!Files.isWritable(file)) {
                 throw new AccessDeniedException(file.toString());
             }
-            // Not next to the file: in a container, its folder is often read-only.
+            // Use the temporary directory, because in a container the target's folder is often read-only.
             Path candidate = check == null ? null : Files.createTempFile("registryctl-", ".unfinished");
             changes.add(new Change(file, bytes, true, candidate));
             return candidate == null ? file : Files.write(candidate, bytes);
         }
-        // Hidden, or "include conf.d/*" would find it.
+        // Use a hidden name, so that "include conf.d/*" does not match the temporary file.
         Path unfinished = file.resolveSibling("." + UUID.randomUUID() + ".unfinished");
         changes.add(new Change(file, bytes, false, unfinished));
         if (exists) {
-            Files.copy(file, unfinished, StandardCopyOption.COPY_ATTRIBUTES); // for its owner, where that is allowed
+            Files.copy(file, unfinished, StandardCopyOption.COPY_ATTRIBUTES); // preserves the owner, if permitted
             Files.setPosixFilePermissions(unfinished, Set.of(PosixFilePermission.OWNER_WRITE));
         }
         Files.write(
@@ -123,13 +124,13 @@ public final class WholeFiles {
             try {
                 overwrite(file, change.bytes());
             } catch (IOException e) {
-                overwrite(file, old); // on a full disk, the old text still has its blocks
+                overwrite(file, old); // works on a full disk: the old blocks are still allocated
                 throw e;
             }
         }
     }
 
-    /** Truncates last, so that a reader never finds an empty file. */
+    /** Overwrites a file and truncates it afterwards, so that a reader never sees it empty. */
     private static void overwrite(RandomAccessFile file, byte[] bytes) throws IOException {
         file.seek(0);
         file.write(bytes);

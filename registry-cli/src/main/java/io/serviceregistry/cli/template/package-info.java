@@ -1,6 +1,6 @@
 /**
- * Files made from live views, for programs that cannot ask the registry. Templates are Mustache, by JMustache. A template sees plain
- * words alone, never what a registrant wrote as he wrote it.
+ * Renders configuration files from watched services, for programs that cannot query the registry. Templates use Mustache (JMustache), and
+ * receive only sanitized values, never a registrant's raw text.
  */
 @NullMarked
 package io.serviceregistry.cli.template;

@@ -1,15 +1,15 @@
 #!/bin/sh
-# Runs one node of a local cluster, and starts it again when it ends by itself. Written by registryctl at every start of the
-# node, and started by it in a session of its own; docs/cli.md says what it does. It ends with the node, and before the next
-# start once there is a file keep-stopped: it is never sent a signal, and sends none.
+# Supervises one node of a local cluster and restarts it if it exits unexpectedly; see docs/cli.md. registryctl writes
+# this script each time it starts the node, and runs it in a new session. If the file keep-stopped exists, the script
+# exits when the node does, or instead of the next restart. It neither receives nor sends signals.
 set -u
 cd @FOLDER@ || exit 1
 
-limit=@LIMIT@     # so many new starts ...
-window=@WINDOW@   # ... within so many seconds; then it gives up
-pause=@FIRST@     # before a new start, in seconds; twice as long each time ...
-longest=@LONGEST@ # ... up to this
-first=$pause      # and short again after a run as long as the window
+limit=@LIMIT@     # maximum number of restarts within the window
+window=@WINDOW@   # length of the window, in seconds
+pause=@FIRST@     # delay before the next restart, in seconds; doubles each time
+longest=@LONGEST@ # maximum delay
+first=$pause      # initial delay, restored after a run as long as the window
 
 node() {
   exec @COMMAND@
@@ -20,7 +20,7 @@ recent=''
 code=''
 gave_up=false
 
-# put FILE TEXT: writes it as a whole or not at all.
+# put FILE TEXT: writes the file atomically.
 put() {
   printf '%b' "$2" >"$1.new" && mv "$1.new" "$1"
 }
@@ -33,12 +33,12 @@ say() {
   echo "$(date -u '+%Y-%m-%dT%H:%M:%SZ') exit code $code: $1"
 }
 
-# When a process was started, in milliseconds, as the JDK reckons it: so registryctl knows that a pid is still the node's.
+# Prints the start time of a process in milliseconds, computed as the JDK does, so that registryctl can detect pid reuse.
 started() {
   if [ -r "/proc/$1/stat" ]; then
     boot=$(sed -n 's/^btime //p' /proc/stat)
     stat=$(cat "/proc/$1/stat")
-    set -- ${stat##*) } # behind the name, which may hold anything; the 22nd field of all
+    set -- ${stat##*) } # skip the name, which may contain anything; the start time is field 22
     shift 19
     echo $((boot * 1000 + $1 * 1000 / $(getconf CLK_TCK)))
   else
@@ -56,7 +56,7 @@ while [ ! -e keep-stopped ]; do
   ended=$(date '+%s')
 
   case $code in
-    0 | 2 | 10 | 12 | 75) # as asked, or for a reason that a new start does not mend
+    0 | 2 | 10 | 12 | 75) # a requested stop, or a failure that a restart cannot fix
       say 'left stopped'
       break
       ;;

@@ -64,7 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Real agents at one real node. In an order, so that the outage is also the time that other tests would wait. */
+/** Tests real agent processes against one real node. The tests are ordered so that several of them share one slow outage. */
 @Timeout(240)
 @EnabledOnOs(OS.LINUX)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -136,7 +136,7 @@ class AgentClusterTest {
         try {
             awaitStatus("nginx", UP);
             Processes.signal("STOP", nginx);
-            new Socket("127.0.0.1", port).close(); // it still accepts
+            new Socket("127.0.0.1", port).close(); // the frozen process still accepts connections
             awaitStatus("nginx", DOWN);
             Processes.signal("CONT", nginx);
             awaitStatus("nginx", UP);
@@ -191,7 +191,7 @@ class AgentClusterTest {
     void theFirstAnswerAboutAServiceSaysConnected() {
         AtomicInteger names = new AtomicInteger();
         soon().untilAsserted(
-                        () -> { // again, if a watch did lose its node
+                        () -> { // retries if a watch really was disconnected
                             for (int i = 0; i < 20; i++) {
                                 assertThat(agent.call(
                                                 "GET /v1/services/new" + names.incrementAndGet() + "?wait=1m", ""))
@@ -295,7 +295,7 @@ class AgentClusterTest {
         try (ManualDocker docker = new ManualDocker(agent.folder.resolve("docker.sock"))) {
             try (ServerSocket service =
                     new ServerSocket(FreePorts.find(1).get(0), 1_000, InetAddress.getByName("127.0.0.1"))) {
-                // So many failures that only the restart can make the check critical.
+                // The failure threshold is so high that only the restart can make the check critical.
                 JsonNode list = ManualDocker.listOf(
                         service.getLocalPort(),
                         Map.of(
@@ -364,7 +364,7 @@ class AgentClusterTest {
                         () -> assertThat(agent.call("GET /v1/instances", "")).doesNotContain("no node answers"));
         awaitStatus("steady", UP);
         InstanceAnswer after = client.getInstance(steady);
-        // After the start a lease has one more TTL of grace.
+        // After the node restarts, a lease gets one more TTL as a grace period.
         Duration served = Duration.ofNanos(stopped - began + Math.max(0, System.nanoTime() - started - TTL.toNanos()));
         assertThat(instance("rivalled").spec().zone()).isEqualTo("rival");
         client.deregister(InstanceKey.of("rivalled", "1"));
@@ -472,7 +472,7 @@ class AgentClusterTest {
         assertThat(agent.call("PUT /v1/instances/" + path, body)).startsWith("202");
     }
 
-    /** By gRPC and by REST. */
+    /** Waits until both the gRPC and the REST API report the status. */
     private static void awaitStatus(String service, EffectiveStatus status) {
         soon().untilAsserted(() -> {
             assertThat(instance(service).status()).isEqualTo(status);

@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** {@code registryctl agent} as a process, with a folder of its own and its API. */
+/** Runs {@code registryctl agent} as a process in its own folder, and calls its API. */
 final class AgentProcess {
     private static final String TOKEN = "a-secret-of-this-test";
 
@@ -44,7 +44,7 @@ final class AgentProcess {
                 .start();
     }
 
-    /** Writes the file of a service, whose instance has the id 1. */
+    /** Writes the definition file of a service with one instance, whose id is 1. */
     void define(String service, String keys) throws IOException {
         Files.writeString(
                 folder.resolve(service + ".yaml"), "services: [{service: " + service + ", id: 1, " + keys + "}]");
@@ -54,7 +54,7 @@ final class AgentProcess {
         soon().untilAsserted(() -> assertThat(folder.resolve("log")).content().contains(text));
     }
 
-    /** Status, head and body of the answer. Single quotes stand for double ones, both ways. */
+    /** Calls the agent's API and returns the raw HTTP response. Single quotes represent double quotes in both request and response. */
     String call(String request, String body) throws IOException {
         return call(request, "Host: localhost\r\nAuthorization: Bearer " + TOKEN, body);
     }
@@ -65,7 +65,7 @@ final class AgentProcess {
             port = Integer.parseInt(
                     Files.readString(folder.resolve("log")).replaceFirst("(?s).*API at \\S+:(\\d+).*", "$1"));
         }
-        // By a socket, since Java's clients send no foreign Host.
+        // Use a raw socket, because Java's HTTP clients do not allow a custom Host header.
         try (Socket socket = new Socket("127.0.0.1", port)) {
             socket.setSoTimeout(90_000);
             socket.getOutputStream()

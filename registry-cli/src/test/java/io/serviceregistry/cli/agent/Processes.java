@@ -9,24 +9,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.core.ConditionFactory;
 
-/** Processes that tests start by way of others, on Linux. */
+/** Waits for and signals processes that tests start, including indirect children. Linux only. */
 public final class Processes {
     private Processes() {}
 
-    /** Patient, and quick when all is well. */
+    /** Returns an Awaitility condition with a long timeout and a short poll interval. */
     public static ConditionFactory soon() {
         return await().pollInterval(Duration.ofMillis(20))
                 .atMost(Duration.ofMinutes(1))
                 .ignoreExceptions();
     }
 
-    /** The number that a process writes to a file. */
+    /** Waits until a process has written its pid to a file, and returns the pid. */
     public static long awaitPid(Path file) throws IOException {
         soon().untilAsserted(() -> assertThat(file).content().endsWith("\n"));
         return Long.parseLong(Files.readString(file).strip());
     }
 
-    /** An orphan that nobody reaps is alive to Java, but has no program any more. */
+    /** Waits until a process has exited. Checks /proc/PID/exe, because Java reports an unreaped zombie as alive. */
     public static void awaitEnd(long pid) {
         soon().untilAsserted(() ->
                 assertThat(Files.exists(Path.of("/proc/" + pid + "/exe"))).isFalse());

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CertsFolderTest {
-    /** Its CA ends after 2049, where dates are written in another way. */
+    /** A CA issued at this time expires after 2049, so its expiry is encoded as GeneralizedTime instead of UTCTime. */
     private static final Instant NOW = Instant.parse("2045-01-01T00:00:00Z");
 
     private static final NodeNames N1 = new NodeNames("prod_1", "n1", List.of("Registry_n1", "10.0.0.1", "[::1]"));

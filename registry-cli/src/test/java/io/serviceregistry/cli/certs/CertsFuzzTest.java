@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What lies in a folder of certificates is read, or refused in words for the user. */
+/** Verifies that any certificate or key file is either parsed or rejected with a user-facing error. */
 class CertsFuzzTest {
     private static final String N1 = "spiffe://test/node/n1";
     private static final String PAY = "spiffe://test/workload/pay";

@@ -49,7 +49,7 @@ class ClusterCheckTest {
 
     @Test
     void digestsAreComparedAtAnIndexThatAllHavePassed() {
-        // Under traffic no look finds all three at one index; 43 is passed by each, in different looks.
+        // Under write traffic, no single poll finds all three nodes at one index. Each reports 43, in a different poll.
         says("n1", leader(43, "cc"), leader(45, "ee"), leader(47, "gg"));
         says("n2", follower("n2", 42, "bb"), follower("n2", 43, "cc"), follower("n2", 46, "ff"));
         says("n3", follower("n3", 40, "00"), follower("n3", 41, "aa"), follower("n3", 43, "cc"));
@@ -169,7 +169,7 @@ class ClusterCheckTest {
         script.put(node, new ArrayDeque<>(List.of(statuses)));
     }
 
-    /** The next line of the node's script; the last one for ever. */
+    /** Returns the node's next scripted status. The last status repeats forever. */
     private Optional<NodeStatus> ask(String address) {
         asked.add(address);
         if (refusing.contains(address)) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Against scripts in the place of the two programs, which write down what they are asked. */
+/** Tests against stub scripts that replace docker and compose and record their arguments. */
 class ComposeProjectTest {
     @TempDir
     private Path directory;

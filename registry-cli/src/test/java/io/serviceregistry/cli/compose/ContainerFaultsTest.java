@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Against scripts in the place of the programs: that each fault is taken back as it was made. */
+/** Verifies, with stub scripts in place of docker and nsenter, that each fault is injected and then reverted. */
 class ContainerFaultsTest {
     private static final ComposeNode NODE = new ComposeNode("n2", "second", "c2");
     private static final List<ComposeNode> THREE = List.of(NODE, NODE, NODE);

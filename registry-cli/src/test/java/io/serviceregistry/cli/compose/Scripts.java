@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/** Shell scripts in the place of programs, which write down what they are asked. */
+/** Creates shell scripts that replace external programs and record their arguments. */
 final class Scripts {
     private final Path directory;
 
@@ -21,7 +21,7 @@ final class Scripts {
         return new Program(List.of(file.toString()));
     }
 
-    /** What a program was asked so far, a line each time. */
+    /** Returns the arguments of each invocation of a stub program so far, one line per invocation. */
     List<String> asked(String name) throws IOException {
         return Files.readAllLines(directory.resolve(name + ".asked"));
     }

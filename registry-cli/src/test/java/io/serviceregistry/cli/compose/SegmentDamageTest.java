@@ -41,7 +41,7 @@ class SegmentDamageTest {
         assertThat(SegmentDamage.flipBit(new byte[8_192], random)).isEmpty();
     }
 
-    /** A header and records of 10 and 300 bytes. */
+    /** Returns a log segment with a header and two records of 10 and 300 bytes. */
     private static byte[] segment(int size) {
         byte[] segment = new byte[size];
         Arrays.fill(segment, 0, END, (byte) 1);

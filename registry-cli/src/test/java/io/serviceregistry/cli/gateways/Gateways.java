@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** The examples of gateways, run by the programs that they are written for, with nothing changed but where they listen and call. */
+/** Runs the example gateway configurations with real nginx, HAProxy and Caddy. Only their addresses and ports are changed. */
 final class Gateways implements AutoCloseable {
     private static final Path EXAMPLES = Path.of("../cluster-config/proxies");
 
@@ -37,12 +37,13 @@ final class Gateways implements AutoCloseable {
     void start(String registry) throws IOException {
         Files.writeString(folder.resolve("pids"), "");
         Process nginx = nginx(Files.writeString(folder.resolve("payments.conf"), ""));
-        // With a worker it has its handlers of signals too.
+        // Once nginx has a worker process, its signal handlers are installed.
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(nginx.children()).isNotEmpty());
         template(registry, "gateway-nginx.conf.mustache", "payments.conf", "kill -HUP " + nginx.pid());
 
-        // What systemd does otherwise: the new process takes the sockets of the old one, which finishes its requests.
+        // Reload as systemd would: the new HAProxy process takes over the sockets, and the old one finishes its
+        // requests.
 
         Files.writeString(
                 folder.resolve("socket.cfg"), "global\n stats socket unix@socket level admin expose-fd listeners\n");
@@ -63,12 +64,12 @@ final class Gateways implements AutoCloseable {
                 example("gateway-dns.Caddyfile").toString());
     }
 
-    /** By the name of the example. */
+    /** Returns the traffic generator of each gateway, keyed by the name of its example file. */
     Map<String, Traffic> traffic() {
         return traffic;
     }
 
-    /** True when no process is left with a configuration from before a reload. */
+    /** Returns true if no gateway process still runs with a configuration from before a reload. */
     boolean haveReloaded() throws IOException {
         return programs.stream().allMatch(program -> program.children().count() <= 1)
                 && daemons().size() == 1;
@@ -89,7 +90,7 @@ final class Gateways implements AutoCloseable {
                 program -> program.onExit().orTimeout(1, TimeUnit.MINUTES).join());
     }
 
-    /** Those of HAProxy that run: one that has ended has no command, even where nobody reaps it. */
+    /** Returns the running HAProxy daemons. Filters by command, because an unreaped zombie process has none. */
     private List<ProcessHandle> daemons() throws IOException {
         return Files.readAllLines(folder.resolve("pids")).stream()
                 .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
@@ -125,7 +126,7 @@ final class Gateways implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(
                         ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()));
-        program.environment().keySet().retainAll(Set.of("PATH")); // Caddy would go by HTTP_PROXY
+        program.environment().keySet().retainAll(Set.of("PATH")); // Caddy would use HTTP_PROXY
         program.environment().put("HOME", folder.toString());
         Process process = program.start();
         programs.add(process);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ten instances are replaced one by one, under load, while real gateways follow by templates and by DNS. */
+/** Replaces ten instances one by one under load, while real gateways track them through templates and DNS. */
 @LongForm
 @EnabledOnOs(value = OS.LINUX, disabledReason = "each instance needs a loopback address of its own")
 class RollingDeploymentClusterTest {
@@ -86,7 +86,7 @@ class RollingDeploymentClusterTest {
         }
     }
 
-    /** The old one drains first, so a gateway that calls the new one has heard of both. */
+    /** Replaces an instance. The old one is drained first, so a gateway that calls the new one has seen both changes. */
     private void replace(RegistryClient client, Gateways gateways, String old, String next) throws IOException {
         InstanceKey key = InstanceKey.of("payments", old);
         var unused = client.update(InstanceUpdate.of(key).withStatus(ReportedStatus.DRAINING));
@@ -106,7 +106,7 @@ class RollingDeploymentClusterTest {
         for (String program : List.of("dig", "kdig")) {
             assertThat(ask(program, "+edns", "Payments.service.consul", "A"))
                     .containsExactlyInAnyOrderElementsOf(instances.keySet());
-            // Too much for 512 bytes: they ask again by TCP.
+            // The response exceeds 512 bytes, so the DNS clients retry over TCP.
             assertThat(ask(program, "+noedns", "_payments._tcp.service.consul", "SRV"))
                     .hasSize(INSTANCES)
                     .allMatch(line -> line.startsWith("1 100 " + servicePort + " 7f00"));
@@ -132,7 +132,7 @@ class RollingDeploymentClusterTest {
         instance.createContext("/", exchange -> {
             try (exchange) {
                 exchange.getResponseHeaders()
-                        .set("Connection", "close"); // on a kept one this server waits 40 ms for an ACK
+                        .set("Connection", "close"); // with keep-alive, a delayed ACK costs 40 ms
                 exchange.sendResponseHeaders(200, host.length());
                 exchange.getResponseBody().write(host.getBytes(StandardCharsets.UTF_8));
             }

@@ -13,9 +13,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Requests to one gateway, one after the other. Over plain sockets, since HTTP clients hide a failure by trying again. */
+/** Sends sequential requests to one gateway. Uses raw sockets, because HTTP clients hide failures by retrying. */
 final class Traffic implements AutoCloseable {
-    /** Three rounds of all instances. */
+    /** Number of requests (three rounds over all instances) that must bypass an instance before it counts as removed. */
     private static final int WITHOUT = 30;
 
     private final int port;
@@ -27,7 +27,7 @@ final class Traffic implements AutoCloseable {
         this.port = port;
     }
 
-    /** The instance that answers one request. */
+    /** Sends one request and returns the host of the instance that served it. */
     String request() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(60_000);

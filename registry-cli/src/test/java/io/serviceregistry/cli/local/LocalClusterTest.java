@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes, but no nodes: the "Java" of this test only waits. */
+/** Tests process management with real processes. A stub launcher that only waits replaces the node. */
 class LocalClusterTest {
 
     private static final int PORT_OFFSET = PortOffsets.take();
@@ -178,7 +178,7 @@ class LocalClusterTest {
         return cluster.start(List.of(node(cluster, 1)), jvm, distribution, NOT_SUPERVISED);
     }
 
-    /** A launcher that runs a script, whatever its arguments; they stay visible on its command line. */
+    /** Creates a stub launcher that runs a script and ignores its arguments, which stay visible on its command line. */
     private NodeJvm java(String name, String script) throws IOException {
         Files.writeString(temporary.resolve(name), script + "\n");
         return jvm(name);

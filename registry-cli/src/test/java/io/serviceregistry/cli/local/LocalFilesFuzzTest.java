@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files of a local cluster are read, ignored, or called damaged. */
+/** Verifies that any content of a local cluster's files is parsed, ignored, or reported as damaged. */
 class LocalFilesFuzzTest {
     @TempDir
     private Path root;

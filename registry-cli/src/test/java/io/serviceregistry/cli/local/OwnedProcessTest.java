@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A signal goes to our process or to none. */
+/** Verifies that signals reach only the process that the pid file identifies. */
 class OwnedProcessTest {
 
     @TempDir

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The supervisor as it is, real processes and signals; but no nodes: the "Java" of this test only waits, or ends. */
+/** Tests the supervisor script with real processes and signals. A stub launcher that waits or exits replaces the node. */
 class SupervisedNodeTest {
 
     private static final int PORT_OFFSET = PortOffsets.take();
 
-    /** Without pauses. */
+    /** A restart policy without backoff. */
     private static final Supervision AT_ONCE = new Supervision(2, Duration.ofMinutes(5), Duration.ZERO, Duration.ZERO);
 
     @TempDir
@@ -149,7 +149,7 @@ class SupervisedNodeTest {
         return java("echo begun; for last; do :; done; exec tail -f \"$last\"");
     }
 
-    /** A launcher that runs a script, whatever its arguments; they stay visible on its command line. */
+    /** Creates a stub launcher that runs a script and ignores its arguments, which stay visible on its command line. */
     private NodeJvm java(String script) throws IOException {
         return new NodeJvm(root, Files.writeString(root.resolve("launcher"), script + "\n"));
     }

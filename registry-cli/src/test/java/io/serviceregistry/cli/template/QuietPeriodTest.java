@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class QuietPeriodTest {
     private final QuietPeriod<Character> period = new QuietPeriod<>(Duration.ofNanos(2));
 
-    /** A character is a tick. */
+    /** Each character of {@code values} is the value at one tick. A dot in {@code expected} means that nothing is due at that tick. */
     @ParameterizedTest
     @CsvSource({"aaaa, a...", "abcddddd, a....d..", "abcdefghijklm, a..........l."})
     void firstIsDueAtOnceAndLaterOnesAtRestOrAfterFivePeriods(String values, String expected) {

@@ -6,7 +6,7 @@ import io.serviceregistry.node.testkit.Fuzz;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A template is rendered, or refused in words for its author. */
+/** Verifies that any template is either rendered or rejected with a user-facing error. */
 class TemplateFuzzTest {
     private static final List<InstanceSpec> ONE = List.of(InstanceSpec.of("web", "w1", "http://10.0.0.7:8080"));
 

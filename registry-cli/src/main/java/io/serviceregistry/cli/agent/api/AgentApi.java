@@ -42,7 +42,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The port of the API. On Netty, which the client brings anyway: a watch holds no thread, and ends with its connection. */
+/**
+ * The HTTP server of the agent's API. Uses Netty, which the client library already depends on, so a long poll holds no thread and is
+ * cancelled when its connection closes.
+ */
 public final class AgentApi implements AutoCloseable {
     static final int MAX_CONNECTIONS = 1_024;
 
@@ -57,19 +60,19 @@ public final class AgentApi implements AutoCloseable {
     private final ApiRoutes routes;
     private final Consumer<String> warnings;
 
-    /** The connections with an unfinished response, the oldest first, and the instances that each response shares with others. */
+    /** Connections whose response is not fully written, oldest first, each with the shared encoded instances that it retains. */
     private final Map<Channel, byte[]> unread = new LinkedHashMap<>();
 
     private int connections;
 
-    /** With a token, callers must show it. */
+    /** Creates the server. If {@code token} is not null, requests must present it as a bearer token. */
     public AgentApi(Agent agent, RegistryClient client, @Nullable String token, Consumer<String> warnings) {
         this.warnings = warnings;
         callers = new LocalCallers(token);
         routes = new ApiRoutes(agent, new LiveViews(client, thread));
     }
 
-    /** Listens on 127.0.0.1, for port 0 at any that is free; returns the port. */
+    /** Binds to the given port on 127.0.0.1, or to a free port if it is 0, and returns the bound port. */
     public int listen(int port) {
         ChannelFuture bound = new ServerBootstrap()
                 .group(thread)
@@ -124,7 +127,7 @@ public final class AgentApi implements AutoCloseable {
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
             if (!underway.isDone() || unread.containsKey(context.channel())) {
-                var unused = context.close(); // asks on without reading: answers would pile up, or pass each other
+                var unused = context.close(); // no pipelining: responses would pile up or be reordered
                 return;
             }
             if (request.decoderResult().isFailure() || !ByteBufUtil.isText(request.content(), UTF_8)) {
@@ -164,7 +167,7 @@ public final class AgentApi implements AutoCloseable {
         unread.put(context.channel(), Objects.requireNonNullElse(answer.instances(), NO_INSTANCES));
         var unused = context.write(
                 new DefaultHttpResponse(response.protocolVersion(), response.status(), response.headers()));
-        // In chunks: Netty copies all that it is given to direct memory, once for each connection.
+        // Write in chunks, because Netty copies each written buffer to direct memory, once per connection.
         var unusedToo = context.writeAndFlush(new HttpChunkedInput(
                         new ChunkedStream(new ByteBufInputStream(response.content()), CHUNK_BYTES)))
                 .addListener(written -> {
@@ -178,7 +181,7 @@ public final class AgentApi implements AutoCloseable {
         disconnectSlowReaders();
     }
 
-    /** Slow readers keep the responses about old snapshots in memory. These may take a quarter of the heap. */
+    /** Closes the oldest slow connections while unread responses, which retain old snapshots, exceed a quarter of the heap. */
     private void disconnectSlowReaders() {
         while (unread.size() > 1
                 && unread.values().stream()

@@ -15,9 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A status of HTTP and its body.
+ * A response of the agent's API: an HTTP status and a JSON body.
  *
- * @param instances the JSON of the body's last field, {@code instances}, which all responses about one snapshot share; null without that field
+ * @param instances the encoded JSON of the body's last field, {@code instances}, shared by all responses for the same snapshot; null if the
+ *     body has no such field
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Answer(int status, ObjectNode body, byte @Nullable [] instances) {
@@ -31,7 +32,7 @@ record Answer(int status, ObjectNode body, byte @Nullable [] instances) {
                 JsonNodeFactory.instance.objectNode().put("reason", reason).put("message", message));
     }
 
-    /** The encoded body, in parts, so that the instances are not copied. */
+    /** Returns the encoded body as several arrays, so that the shared instances are not copied. */
     private List<byte[]> parts() {
         String json = body.toString();
         return instances == null

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Maps requests to the agent, and back. {@code reference.yaml} lists the routes. */
+/** Routes HTTP requests to the agent and builds the responses. {@code reference.yaml} lists the routes. */
 final class ApiRoutes {
     static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
@@ -44,7 +44,7 @@ final class ApiRoutes {
     CompletableFuture<Answer> answer(String method, String uri, String body) {
         try {
             return route(method, new QueryStringDecoder(uri), body.replaceFirst("^\uFEFF", ""));
-        } catch (DefinitionException | IllegalArgumentException e) { // the latter for a broken escape
+        } catch (DefinitionException | IllegalArgumentException e) { // also a malformed percent escape
             return Answer.error(400, "INVALID_FIELD", e.getMessage()).now();
         }
     }
@@ -69,7 +69,7 @@ final class ApiRoutes {
                     namespace, segment("service", instance.group(1)), segment("id", instance.group(2)));
             return change(key, instance, put, body).now();
         }
-        // Not 404, which tells a service to register again.
+        // Not 404, because services treat 404 as a signal to register again.
         return Answer.error(
                         400,
                         "NO_SUCH_ROUTE",
@@ -138,7 +138,7 @@ final class ApiRoutes {
         return Value.of(PLACE, name, String.join(",", uri.parameters().getOrDefault(name, List.of(otherwise))));
     }
 
-    /** Decoded as a path, where a plus is no blank. */
+    /** Decodes a URL path segment. Unlike in a query string, a plus sign does not mean a space. */
     private static Value segment(String name, String raw) {
         return Value.of(PLACE, name, new QueryStringDecoder(raw).path());
     }

@@ -24,9 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Answers questions about services. A service is followed from the first question on, however many ask. Confined to the API's thread. */
+/**
+ * Serves the agent's discovery requests from cached service views. The first request for a service opens one watch, which all later
+ * requests share. Confined to the API's event loop.
+ */
 final class LiveViews {
-    /** So that there is always one for which no connection waits. The one that was asked for longest ago gives way. */
+    /** Maximum number of cached views. Equals the connection limit, so a view without a waiting request can always be evicted (LRU). */
     private static final int MAX_VIEWS = AgentApi.MAX_CONNECTIONS;
 
     private final RegistryClient client;
@@ -38,7 +41,7 @@ final class LiveViews {
         this.thread = thread;
     }
 
-    /** Answers once something is known whose revision is not {@code after}, or when the wait is over. May be cancelled. */
+    /** Long-polls a service: completes when the view has a revision other than {@code after}, or after {@code wait}. May be cancelled. */
     CompletableFuture<Answer> discover(ViewQuery query, String after, Duration wait) {
         Followed followed = follow(query);
         if (followed.hasNews(after)) {
@@ -75,7 +78,7 @@ final class LiveViews {
     private static final class Followed implements ViewListener {
         private final ServiceView view;
         private final WatchState first;
-        /** With the revision that each has seen. */
+        /** The waiting long polls, each with the last revision that its client has seen. */
         private final Map<CompletableFuture<Answer>, String> waiting = new HashMap<>();
 
         private @Nullable ServiceSnapshot encodedSnapshot;
@@ -104,10 +107,10 @@ final class LiveViews {
             });
         }
 
-        /** Any other revision is news: that of a restored registry is lower. */
+        /** Returns true if a long poll can complete. Any other revision counts, because a restored registry has a lower one. */
         boolean hasNews(String after) {
             ServiceSnapshot known = view.current();
-            // A new view has its instances a moment before it says that it is connected.
+            // A new view receives its instances shortly before it reports that it is connected.
             boolean beginning = first instanceof WatchState.Connecting && first.equals(view.state());
             return view.state().refusal().isPresent()
                     || (!beginning
@@ -136,10 +139,9 @@ final class LiveViews {
             return new Answer(200, json, instancesOf(known));
         }
 
-        /** Encodes each snapshot once, one instance at a time. */
+        /** Returns the healthy instances as JSON. Each snapshot is encoded only once, one instance at a time. */
         @SuppressWarnings(
-                "ReferenceEquality") // a snapshot is immutable, and comparing its instances costs as much as encoding
-        // them
+                "ReferenceEquality") // snapshots are immutable, and equals() costs as much as encoding
         private byte[] instancesOf(ServiceSnapshot snapshot) {
             if (snapshot != encodedSnapshot) {
                 encoded = snapshot.healthy().stream()

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets programs of this machine in, and keeps out the pages that its browser shows.
+ * Allows local programs to use the agent's API, and rejects requests from web pages in a local browser.
  *
- * <p>A page whose name was rebound to 127.0.0.1 sends that name as {@code Host}. Any other page is given away by {@code Origin} or
- * {@code Sec-Fetch-Site}, which scripts cannot remove. A browser too old for the latter can send a GET whose answer the page cannot
- * read; changes take PUT or DELETE, and so a preflight.
+ * <p>A page that uses DNS rebinding to reach 127.0.0.1 sends its own name as {@code Host}. Any other page is identified by {@code Origin}
+ * or {@code Sec-Fetch-Site}, which scripts cannot remove. A browser too old for {@code Sec-Fetch-Site} can send a GET, but the page cannot
+ * read the response. Changes need PUT or DELETE, which require a CORS preflight.
  */
 final class LocalCallers {
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127\\.0\\.0\\.1|\\[::1])(:[0-9]+)?");

@@ -11,7 +11,7 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import org.jspecify.annotations.Nullable;
 
-/** Aggregates the body of a request, and names the limit that a request exceeds. Netty's own responses have no body. */
+/** Aggregates the body of an HTTP request, and reports which size limit a request exceeds. Netty's own error responses have no body. */
 final class RequestLimits extends HttpObjectAggregator {
     private static final int MAX_BODY_BYTES = 64 << 10; // several times the largest metadata
 
@@ -19,7 +19,7 @@ final class RequestLimits extends HttpObjectAggregator {
         super(MAX_BODY_BYTES);
     }
 
-    /** Returns the error for a request that could not be decoded. */
+    /** Returns the error response for a request that could not be decoded. */
     static Answer unreadable(HttpMessage request) {
         Throwable cause = request.decoderResult().cause();
         if (cause instanceof TooLongHttpLineException) {
@@ -31,7 +31,7 @@ final class RequestLimits extends HttpObjectAggregator {
         return Answer.error(400, "MALFORMED", "expected HTTP/1.1 with a body in UTF-8");
     }
 
-    /** Without a response here, a request that announces too large a body reaches {@link #handleOversizedMessage}. */
+    /** Returns null for an oversized {@code Expect: 100-continue} request, so that {@link #handleOversizedMessage} responds to it. */
     @Override
     protected @Nullable Object newContinueResponse(HttpMessage start, int maxBytes, ChannelPipeline pipeline) {
         return HttpUtil.getContentLength(start, -1L) > maxBytes
@@ -39,7 +39,7 @@ final class RequestLimits extends HttpObjectAggregator {
                 : super.newContinueResponse(start, maxBytes, pipeline);
     }
 
-    /** Closes only the output, and discards the rest of the body: a reset could destroy the response before the caller reads it. */
+    /** Sends 413, half-closes the connection and discards the remaining body. A TCP reset could destroy the unread response. */
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized) {
         var unused = context.writeAndFlush(

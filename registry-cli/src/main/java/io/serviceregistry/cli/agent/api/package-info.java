@@ -1,6 +1,6 @@
 /**
- * The agent's API for programs beside it: JSON over HTTP, on loopback only. It answers from what the agent knows, so it goes on while
- * the registry is away. All of it runs on one thread, which never blocks.
+ * The agent's API for local programs: JSON over HTTP, on loopback only. It responds from the agent's cached state, so it keeps working
+ * while the registry is unreachable. It runs on one thread, which never blocks.
  */
 @NullMarked
 package io.serviceregistry.cli.agent.api;

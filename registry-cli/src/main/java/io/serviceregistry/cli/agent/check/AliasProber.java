@@ -11,7 +11,10 @@ import io.serviceregistry.client.ServiceView;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 
-/** Says what a live view knows of another instance, or of the best of a service. An outage of the registry changes nothing. */
+/**
+ * An alias check: mirrors the health of another instance, or of the healthiest instance of a service. It reads a cached view, so a registry
+ * outage does not change the result.
+ */
 final class AliasProber implements Prober {
     private final ServiceView view;
     private final InstanceKey other;
@@ -22,7 +25,7 @@ final class AliasProber implements Prober {
         this.other = other;
     }
 
-    /** Only the first probe waits for the view: waiters would pile up during an outage. */
+    /** Only the first probe waits for the view to sync, because waiting probes would accumulate during an outage. */
     @Override
     public CompletableFuture<Finding> probe() {
         boolean waits = first;

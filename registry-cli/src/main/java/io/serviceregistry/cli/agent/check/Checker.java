@@ -21,15 +21,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Starts checks, and owns what they run on. */
+/** Starts the agent's health checks, and owns the check engine and the threads that run them. */
 public final class Checker implements AutoCloseable {
-    /** Each takes some six threads and processes, and the container allows 1,024. */
+    /** Maximum number of concurrent check commands. Each needs about six threads and processes, and the container allows 1,024. */
     private static final int MAX_COMMANDS = 128;
 
     private final RegistryClient client;
     private final Consumer<String> log;
     private final CheckEngine engine = new CheckEngine("agent-checks", AddressRule.ANY);
-    /** Without a queue, where commands would time out behind those that hang. */
+    /** The thread pool for check commands. It has no queue, because queued commands would time out behind hanging ones. */
     private final ExecutorService commands = new ThreadPoolExecutor(
             0,
             MAX_COMMANDS,
@@ -41,13 +41,13 @@ public final class Checker implements AutoCloseable {
                 throw new RejectedExecutionException("at most " + MAX_COMMANDS + " commands run at a time");
             });
 
-    /** The client is for aliases. */
+    /** Creates a runner. Alias checks use {@code client} to watch other instances. */
     public Checker(RegistryClient client, Consumer<String> log) {
         this.client = client;
         this.log = log;
     }
 
-    /** Starts one from this status; returns what ends it. */
+    /** Starts a health check with the given initial status, and returns an action that stops it. */
     Runnable start(CheckDefinition check, CheckStatus status, Consumer<Finding> listener) {
         Function<Prober, RunningCheck> run =
                 prober -> engine.start(prober, check.schedule(), Health.valueOf(status.name()), listener);
@@ -76,7 +76,7 @@ public final class Checker implements AutoCloseable {
         if (question instanceof Question.Known known) {
             listener.accept(known.result());
         }
-        return () -> {}; // nothing runs
+        return () -> {}; // nothing to stop
     }
 
     @Override

@@ -16,15 +16,15 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Runs a command: exit code 0 passes and 1 warns, as with the plugins of Nagios.
+ * Runs a command as a health check. As with Nagios plugins, exit code 0 is passing, 1 is warning, and any other is critical.
  *
- * <p>Its process group ends with it, with the probe, and with the agent, even one that is killed. A daemon that has left both its
- * group and its parent is out of reach, but holds nothing up.
+ * <p>The command's process group is killed when the command exits, the probe is cancelled, or the agent exits, even by SIGKILL. A daemon
+ * that has left both the group and its parent cannot be killed, but does not block the probe.
  */
 final class CommandProber implements Prober {
     /**
-     * Java knows no process groups; bash, which registryctl needs anyway, makes one for each job under {@code set -m}. The guard
-     * waits for the end of standard input, which only this JVM holds open.
+     * Runs the command in its own process group. Java cannot create one, but bash, which registryctl already requires, does so for each job
+     * under {@code set -m}. A guard process kills the group at EOF on standard input, which only this JVM holds open.
      */
     private static final String IN_A_GROUP = """
         set -m
@@ -40,13 +40,13 @@ final class CommandProber implements Prober {
         exit $code
         """;
 
-    /** How bash begins to say that it cannot start the command. The line is of the script above, not of the user's file. */
+    /** The prefix of bash's error if a command cannot be started. Removed because its line number refers to the wrapper script. */
     private static final Pattern OF_THE_WRAPPER = Pattern.compile("(?m)^registry-check: (\\S+ \\d+: )?(exec: )?");
 
     private static final int MAX_KEPT_BYTES = 4 * Finding.MAX_OUTPUT;
     private static final int PIPE_BYTES = 64 << 10;
     private static final long MAX_PAUSE_MILLIS = 50;
-    /** EAGAIN, ENOMEM, ENFILE and EMFILE, which Java has only in its message. */
+    /** Matches the error numbers of EAGAIN, ENOMEM, ENFILE and EMFILE, which Java exposes only in the exception message. */
     private static final Pattern NO_ROOM = Pattern.compile("error(=|: )(11|12|23|24)\\b");
 
     private final Question.Command command;
@@ -54,7 +54,7 @@ final class CommandProber implements Prober {
     private final Consumer<String> log;
     private volatile boolean skipping;
 
-    /** Each probe takes a thread for as long as it runs. */
+    /** Creates a prober. Each running probe occupies one thread of {@code threads}. */
     CommandProber(Question.Command command, Executor threads, Consumer<String> log) {
         this.command = command;
         this.threads = threads;
@@ -66,7 +66,7 @@ final class CommandProber implements Prober {
         PendingFinding probe = new PendingFinding();
         try {
             threads.execute(() -> attempt(probe));
-        } catch (RejectedExecutionException | OutOfMemoryError e) { // the latter: the system gives no more threads
+        } catch (RejectedExecutionException | OutOfMemoryError e) { // OOM: the OS cannot create a thread
             skip(probe, e);
         }
         return probe;
@@ -83,14 +83,14 @@ final class CommandProber implements Prober {
             } else {
                 probe.complete(Finding.critical(why));
             }
-        } catch (OutOfMemoryError e) { // Java takes a thread to wait for each process
+        } catch (OutOfMemoryError e) { // the JDK needs a thread to wait for each process
             skip(probe, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** The agent's own want says nothing of the service: one command that forks must not take all services out. */
+    /** Skips a probe if the agent lacks resources. One command that forks too much must not make every service critical. */
     private void skip(PendingFinding probe, Throwable cause) {
         if (!skipping) {
             skipping = true;
@@ -101,17 +101,17 @@ final class CommandProber implements Prober {
     }
 
     private void run(PendingFinding probe) throws IOException, InterruptedException {
-        // Without --norc, bash reads .bashrc when it believes that sshd has started it.
+        // Without --norc, bash reads .bashrc if it appears to be started by sshd.
         ProcessBuilder builder = new ProcessBuilder("bash", "--norc", "-c", IN_A_GROUP, "registry-check")
                 .directory(command.folder().toFile())
-                .redirectError(ProcessBuilder.Redirect.DISCARD); // what bash says of its jobs
+                .redirectError(ProcessBuilder.Redirect.DISCARD); // bash's job control messages
         builder.command().addAll(command.words());
-        builder.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_")); // the agent's token is one
+        builder.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_")); // hides the agent's token
         Process process = builder.start();
         try (InputStream printed = process.getInputStream()) {
             String output = beginningOf(printed, process, probe);
             if (process.isAlive()) {
-                // What the command has started may have a group of its own, as under timeout(1).
+                // Kill descendants too: they may be in another process group, as under timeout(1).
                 process.children().flatMap(ProcessHandle::descendants).toList().forEach(ProcessHandle::destroyForcibly);
             } else {
                 probe.complete(finding(process.exitValue(), output));
@@ -121,7 +121,7 @@ final class CommandProber implements Prober {
         }
     }
 
-    /** Until the process or the probe ends. Reads only what is there: nothing wakes a thread that waits at a pipe. */
+    /** Returns the start of a command's output, read until it exits or the probe completes. Polls, as a pipe read cannot be interrupted. */
     private static String beginningOf(InputStream printed, Process process, PendingFinding probe)
             throws IOException, InterruptedException {
         ByteArrayOutputStream kept = new ByteArrayOutputStream();

@@ -18,9 +18,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The checks of one instance and their latest results. For one thread at a time; findings arrive from the engine's. */
+/** The health checks of one instance and their latest results. Not thread-safe, except that results arrive on the engine's threads. */
 public final class InstanceChecks {
-    /** The output of a check that has its initial status. */
+    /** The output of a health check that still has its initial status. */
     public static final String NO_RESULT = "no result yet";
 
     private final Checker checker;
@@ -28,16 +28,16 @@ public final class InstanceChecks {
     private List<Endpoint> endpoints = List.of();
     private long incarnation;
 
-    /** None yet. */
     public InstanceChecks(Checker checker) {
         this.checker = checker;
     }
 
     /**
-     * Runs these from now on. An equal check runs on; an edited one begins with its last result, unless the instance has moved. After a
-     * restart of its process, all checks start again, and their initial status is reported at once.
+     * Replaces the running health checks with those of a definition. An unchanged check keeps running. An edited check starts from its last
+     * result, unless the endpoints have changed. If the instance's process has restarted, all checks restart and their initial status is
+     * reported immediately.
      *
-     * @param inherited the results of a previous agent, with which the checks of the same names start
+     * @param inherited results saved by the previous agent process, used as the initial results of the checks with the same names
      */
     public void define(Definition instance, List<Check> inherited, long nowNanos) {
         boolean moved = !endpoints.equals(instance.spec().endpoints());
@@ -65,12 +65,15 @@ public final class InstanceChecks {
         endpoints = instance.spec().endpoints();
     }
 
-    /** In the order of their definitions. */
+    /** Returns the latest result of each health check, in definition order. */
     public List<Check> results(long nowNanos) {
         return checks.values().stream().map(check -> check.result(nowNanos)).toList();
     }
 
-    /** Whether the instance is down only for want of first results. Telling that would take a healthy one out for a moment. */
+    /**
+     * Returns true if the instance is critical only because checks have no result yet. Reporting that would make a healthy instance briefly
+     * DOWN.
+     */
     public boolean awaitsFirstResult(long nowNanos) {
         return checks.values().stream().anyMatch(check -> check.awaitsFirstResult(nowNanos))
                 && checks.values().stream()
@@ -78,7 +81,7 @@ public final class InstanceChecks {
                                 || check.result(nowNanos).status() != CheckStatus.CRITICAL);
     }
 
-    /** Takes what the service says; false when it has no such check to report. */
+    /** Records the result that a service reports for a TTL check. Returns false if the instance has no TTL check of that name. */
     public boolean report(Check report, long nowNanos) {
         Started check = checks.get(report.name());
         if (check == null || !check.isReported()) {
@@ -89,7 +92,7 @@ public final class InstanceChecks {
         return true;
     }
 
-    /** Ends them all. */
+    /** Stops all health checks of the instance. */
     public void stop() {
         checks.values().forEach(check -> check.end.run());
     }
@@ -97,12 +100,12 @@ public final class InstanceChecks {
     private final class Started {
         private final CheckDefinition definition;
         private final Check first;
-        /** Whether {@link #first} is reported without waiting for a probe. */
+        /** Whether the initial result {@link #first} is reported without waiting for a probe. */
         private final boolean firstIsCertain;
 
         private final Runnable end;
         private volatile @Nullable Check latest;
-        /** Its start, or the service's last report. */
+        /** The time when the check started or, for a TTL check, when the service last reported, in nanoseconds. */
         private long sinceNanos;
 
         Started(CheckDefinition definition, Check first, boolean firstIsCertain, long nowNanos) {
@@ -130,7 +133,9 @@ public final class InstanceChecks {
                     && nowNanos - sinceNanos < timeToPass().toNanos();
         }
 
-        /** At the longest: the first probe may be an interval away. A failure is told at once. */
+        /**
+         * Returns the longest time that a check may need to pass: its first probe may be an interval away. A failure is reported sooner.
+         */
         private Duration timeToPass() {
             Schedule schedule = definition.schedule();
             return schedule.interval().plus(schedule.timeout()).multipliedBy(schedule.successes());

@@ -1,4 +1,4 @@
-/** Runs the checks of an agent. To those of the engine it adds commands, aliases, and checks that a service reports itself. */
+/** Runs the agent's health checks. Adds command, alias and TTL checks to the HTTP, TCP and gRPC checks of the check engine. */
 @NullMarked
 package io.serviceregistry.cli.agent.check;
 

@@ -4,8 +4,8 @@ import io.serviceregistry.checks.Schedule;
 import io.serviceregistry.client.CheckStatus;
 
 /**
- * One check of an instance.
+ * The definition of one health check of an instance.
  *
- * @param initial its status until there are results
+ * @param initial the status of the check until it has results
  */
 public record CheckDefinition(String name, Question question, Schedule schedule, CheckStatus initial) {}

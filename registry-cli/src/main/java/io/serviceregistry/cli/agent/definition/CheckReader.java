@@ -16,20 +16,20 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the checks of one instance. */
+/** Parses and validates the health check definitions of one instance. */
 final class CheckReader {
     private static final List<String> KINDS = List.of("http", "tcp", "grpc", "command", "alias", "ttl");
     private static final Schedule DEFAULT = new Schedule(Duration.ofSeconds(10), Duration.ofSeconds(2), 1, 3);
-    private static final Duration SHORTEST = Duration.ofMillis(100); // the agent's tick
+    private static final Duration SHORTEST = Duration.ofMillis(100); // the agent's tick interval
     private static final Duration LONGEST = Duration.ofDays(1);
     private static final int MAX_IN_A_ROW = 100;
-    private static final int MAX_ITEMS = 256; // of headers, statuses, and words of a command
+    private static final int MAX_ITEMS = 256; // per list of headers, statuses or arguments
 
     private final InstanceSpec instance;
     private final @Nullable Path folder;
     private final Set<String> names = new HashSet<>();
 
-    /** The folder is where commands run; without one they are refused. */
+    /** Creates a reader. Command checks run in {@code folder}, and are rejected if it is null. */
     CheckReader(InstanceSpec instance, @Nullable Path folder) {
         this.instance = instance;
         this.folder = folder;
@@ -39,7 +39,7 @@ final class CheckReader {
         Section check = new Section(entry);
         List<String> kinds =
                 KINDS.stream().filter(kind -> check.find(kind).isPresent()).toList();
-        if (kinds.isEmpty()) { // such as tcp: alone
+        if (kinds.isEmpty()) { // a key without a value, such as "tcp:"
             kinds = KINDS.stream()
                     .filter(kind -> check.findWritten(kind).isPresent())
                     .toList();
@@ -131,11 +131,11 @@ final class CheckReader {
     private static Map<String, String> headers(Value pairs) {
         Map<String, String> headers = new HashMap<>();
         for (Value header : pairs.pairs(MAX_ITEMS)) {
-            // Without a colon and a space, the value is part of the name. It may be a secret.
+            // If the ": " is missing, YAML makes the value part of the name. Redact it, because it may be a secret.
             String written = header.key().strip().replaceFirst("(?s)([:=\\s]).+", "$1<value>");
             String name = Value.of(header.place(), pairs.key(), written).name(DefinitionReader.MAX_NAME);
             String value = header.literal();
-            if (!value.matches("[ -~]*")) { // not quoted: it may be a secret
+            if (!value.matches("[ -~]*")) { // the error omits the value, which may be a secret
                 throw new DefinitionException(header.place(), name + ": its value (expected: one line of ASCII)");
             }
             headers.put(name, value);
@@ -185,7 +185,7 @@ final class CheckReader {
 
     private Question command(Value value) {
         if (folder == null) {
-            throw new DefinitionException( // a command line may contain a password
+            throw new DefinitionException( // omits the command, which may contain a password
                     value.place(),
                     "command: not allowed (expected: another kind of check: only the agent's files can have commands)");
         }

@@ -5,12 +5,11 @@ import io.serviceregistry.client.InstanceSpec;
 import java.util.List;
 
 /**
- * One instance that an agent is to keep.
+ * The definition of one instance that the agent registers and health-checks.
  *
- * @param spec what to register, without the results of checks
- * @param checks what to check
- * @param place where it is written, for people
- * @param incarnation differs for each start of the process behind the instance; 0 if the source cannot tell
+ * @param spec the instance to register, without check results
+ * @param place the human-readable location of the definition, such as a file and line
+ * @param incarnation a number that changes at each restart of the instance's process, or 0 if the source cannot detect restarts
  */
 public record Definition(InstanceSpec spec, List<CheckDefinition> checks, String place, long incarnation) {
     /** Creates a definition without an incarnation. */
@@ -22,7 +21,6 @@ public record Definition(InstanceSpec spec, List<CheckDefinition> checks, String
         checks = List.copyOf(checks);
     }
 
-    /** Which instance. */
     public InstanceKey key() {
         return spec.key();
     }

@@ -1,10 +1,10 @@
 package io.serviceregistry.cli.agent.definition;
 
-/** A definition breaks a rule. The message is one line: the place, the value, and what was expected. */
+/** Thrown if an instance definition is invalid. The one-line message gives the location, the value, and the expected form. */
 public final class DefinitionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** At a place such as {@code web.yaml:12}. */
+    /** Creates an exception for an error at a location such as {@code web.yaml:12}. */
     public DefinitionException(String place, String mistake) {
         super(place + ": " + mistake);
     }

@@ -18,21 +18,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definitions of a file, or of the files of a folder, as they change. What is wrong or cannot be read leaves its last good version
- * in force.
+ * Loads instance definitions from a file or folder, and polls for changes. If a file becomes invalid or unreadable, its last valid version
+ * stays in effect.
  *
- * <p>It compares contents, which also works through swapped links and on mounts without notifications. A change counts once two looks
- * in a row have seen it: editors delete a file before they write it, and write it in parts.
+ * <p>Changes are detected by comparing contents, which also works with swapped symlinks and on mounts without change notifications. A
+ * change takes effect only after two consecutive polls have read the same content, because editors may delete a file before writing it, and
+ * write it in parts.
  *
- * <p>Blocks; for one thread at a time.
+ * <p>Blocks on file I/O. Not thread-safe.
  */
 public final class DefinitionFiles {
-    /** The text of a file, or else why there is none. */
+    /** The text of a file, or the reason why it could not be read. */
     private record Content(String text, @Nullable String failure) {}
 
     private final Path root;
     private final Map<Path, Content> taken = new HashMap<>();
-    /** In the order of their appearance: of two definitions of an instance, that of the older file holds. */
+    /** The last valid definitions of each file, in the order of first loading. If two files define an instance, the earlier one wins. */
     private final Map<Path, List<Definition>> good = new LinkedHashMap<>();
 
     private final Map<Path, String> mistakes = new TreeMap<>();
@@ -40,14 +41,14 @@ public final class DefinitionFiles {
     private Map<Path, Content> seen;
     private List<Path> skipped = List.of();
 
-    /** Reads them for the first time. */
+    /** Loads the definitions from a file or folder. */
     public DefinitionFiles(Path root) {
         this.root = root;
         seen = contents();
         seen.forEach(this::take);
     }
 
-    /** Reads them again; whether anything has changed. */
+    /** Reads the definition files again, and returns true if anything has changed. */
     public boolean look() {
         Map<Path, Content> before = seen;
         List<Path> skippedBefore = skipped;
@@ -61,7 +62,7 @@ public final class DefinitionFiles {
         return !changed.isEmpty() || !skipped.equals(skippedBefore);
     }
 
-    /** What is in force, and what is wrong. */
+    /** Returns the definitions in effect and the current errors. */
     public Definitions definitions() {
         List<String> all = new ArrayList<>(mistakes.values());
         doubts.values().forEach(ofFile -> all.addAll(ofFile.mistakes()));
@@ -71,7 +72,7 @@ public final class DefinitionFiles {
         return Definitions.of(good.values().stream().flatMap(List::stream).toList(), all);
     }
 
-    /** Returns a line for each value of doubtful meaning, and one for the files that were skipped while others were read. */
+    /** Returns a warning for each suspicious value, and one that lists the skipped files if other files were read. */
     public List<String> warnings() {
         List<String> all = new ArrayList<>();
         doubts.values().forEach(ofFile -> all.addAll(ofFile.warnings()));
@@ -122,7 +123,7 @@ public final class DefinitionFiles {
 
     private static Content content(Path file) {
         try {
-            // Opening a pipe would wait for ever.
+            // Opening a named pipe would block forever.
             return Files.isRegularFile(file)
                     ? new Content(TextFile.read(file), null)
                     : new Content("", "is no regular file");

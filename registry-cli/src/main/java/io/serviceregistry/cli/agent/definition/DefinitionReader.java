@@ -26,11 +26,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads definitions. It knows the registry's limits, so that a mistake is found with its line, and without a registry. */
+/** Parses instance definitions. Validates them against the registry's limits offline, so that each error has a line number. */
 public final class DefinitionReader {
-    /** Of a namespace, a service and an id. */
+    /** Maximum length of a namespace, service name or instance id. */
     public static final int MAX_NAME = 255;
-    /** Of one agent: as many as the client renews with one request. */
+    /** Maximum number of instances per agent, which is the number of leases that the client renews in one request. */
     public static final int MAX_INSTANCES = 10_000;
 
     static final String OWN_FORMAT =
@@ -40,7 +40,7 @@ public final class DefinitionReader {
     private static final int MAX_URI = 2_048;
     private static final int MAX_ENDPOINTS = 16;
     private static final int MAX_CHECKS = 16;
-    private static final int MAX_LABELS = 64; // tags, and pairs of metadata
+    private static final int MAX_LABELS = 64; // for tags and for metadata entries
     private static final int MAX_LABEL = 128;
     private static final int MAX_METADATA_BYTES = 8_192;
     private static final int MAX_WEIGHT = 1_000_000;
@@ -48,7 +48,7 @@ public final class DefinitionReader {
 
     private DefinitionReader() {}
 
-    /** All of a file. The only way to a check that runs a command. */
+    /** Parses all definitions of a file. Only definitions from files may contain command checks. */
     static List<Definition> ofFile(Path file, String text, Doubts doubts) {
         Section root = new Section(Document.ofFile(file, text, doubts));
         refuseOtherFormats(root);
@@ -68,7 +68,9 @@ public final class DefinitionReader {
         return List.copyOf(all.values());
     }
 
-    /** Consul has {@code service} or {@code services} at the top, and names each entry by {@code name}. */
+    /**
+     * Rejects Consul service definitions, which have a top-level {@code service} or {@code services} with entries that use {@code name}.
+     */
     private static void refuseOtherFormats(Section root) {
         Optional<Value> entries = root.peek("services").or(() -> root.peek("service"));
         for (Value entry : entries.map(value -> value.list(MAX_INSTANCES)).orElse(List.of())) {
@@ -85,20 +87,20 @@ public final class DefinitionReader {
     }
 
     /**
-     * One entry that stands in no file, and so has no commands.
+     * Parses one definition from the API or from container labels. Command checks are not allowed.
      *
-     * @param key null when the entry names its instance itself
+     * @param key the instance key, or null to read it from the entry
      */
     public static Definition ofEntry(Value entry, @Nullable InstanceKey key) {
         return read(entry, key, null);
     }
 
-    /** A key by the registry's rules. */
+    /** Returns an instance key, validated against the registry's naming rules. */
     public static InstanceKey key(Value namespace, Value service, Value id) {
         return new InstanceKey(namespace.name(MAX_NAME), service.name(MAX_NAME), id.visible(MAX_NAME));
     }
 
-    /** The mistake of the second definition of one instance. */
+    /** Returns the error for a duplicate definition of an instance. */
     public static DefinitionException twice(Definition first, Definition second) {
         return new DefinitionException(
                 second.place(),

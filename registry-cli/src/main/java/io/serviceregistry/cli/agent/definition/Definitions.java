@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All that the files, or the containers, say at one time.
+ * A snapshot of all instance definitions from one source, either the files or the containers.
  *
- * @param instances what is to be kept
- * @param mistakes what was left out and why, a line each
+ * @param instances the valid definitions
+ * @param mistakes one line for each definition error
  */
 public record Definitions(Map<InstanceKey, Definition> instances, List<String> mistakes) {
-    /** Of two definitions of an instance the first holds, and the second is one more mistake. */
+    /** Builds a set of definitions. If an instance is defined twice, the first definition wins and the second is reported as an error. */
     public static Definitions of(List<Definition> definitions, Collection<String> mistakes) {
         Map<InstanceKey, Definition> instances = new LinkedHashMap<>();
         List<String> all = new ArrayList<>(mistakes);

@@ -17,9 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
-/** Reads YAML or JSON into {@link Value}s. Token by token, since a tree of Jackson forgets lines and makes 1.1 of 1.10. */
+/** Parses YAML or JSON into {@link Value}s. Uses the streaming parser, as Jackson's tree drops line numbers and turns 1.10 into 1.1. */
 public final class Document {
-    private static final int MAX_DEPTH = 16; // the format has six levels
+    private static final int MAX_DEPTH = 16; // the format needs six levels
     private static final JsonFactory JSON = new JsonFactory();
     private static final JsonFactory YAML = new YAMLFactory();
 
@@ -33,12 +33,12 @@ public final class Document {
         this.placeOfLine = placeOfLine;
     }
 
-    /** JSON that stands in no file. */
+    /** Parses JSON that does not come from a file, such as a request body. */
     public static Value json(String place, String text) {
         return read(JSON, text, line -> place, new Doubts());
     }
 
-    /** YAML would do for JSON too, but for its tabs. */
+    /** Parses a definition file. A .json file needs the JSON parser, because the YAML parser rejects indentation with tabs. */
     static Value ofFile(Path file, String text, Doubts doubts) {
         boolean json = file.toString().toLowerCase(Locale.ROOT).endsWith(".json");
         return read(json ? JSON : YAML, text, line -> file + ":" + line, doubts);
@@ -49,7 +49,8 @@ public final class Document {
             return new Document(parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION), placeOfLine, doubts)
                     .root();
         } catch (JsonProcessingException e) {
-            // Jackson's place is that of the last good token, and its message quotes lines, which may hold secrets.
+            // Use SnakeYAML's error: Jackson reports the last valid token's location, and quotes lines that may contain
+            // secrets.
             if (e.getCause() instanceof MarkedYAMLException yaml) {
                 throw new DefinitionException(
                         placeOfLine.apply(yaml.getProblemMark().getLine() + 1),
@@ -62,14 +63,16 @@ public final class Document {
         }
     }
 
-    /** Without the offending word, which may be a secret, and without Jackson's advice for programmers. */
+    /** Returns the parser's error message without the offending token, which may be a secret, and without Jackson's configuration hints. */
     private static String syntaxError(JsonProcessingException e) {
         return Redacted.message(e.getOriginalMessage())
                 .replaceFirst("(?s)^Unrecognized token '.*?':", "Text without quotes:")
                 .replaceFirst("(?s): enable `.*| \\(not recognized as one .*", "");
     }
 
-    /** Text that is copied from a web page or a word processor may contain spaces that the parsers do not recognize. */
+    /**
+     * Returns a hint if the text has an invisible character that the parsers reject, as in text copied from a web page or word processor.
+     */
     private static String invisibleCharacter(String text) {
         Matcher found = Pattern.compile("[\\p{Cf}\\p{Z}&&[^ ]]").matcher(text);
         return found.find()
@@ -86,7 +89,7 @@ public final class Document {
         }
         Value root = value(place(), "document", 0);
         while (parser.nextToken() != null) {
-            if (!parser.hasToken(JsonToken.VALUE_NULL)) { // null: nothing but a line ---
+            if (!parser.hasToken(JsonToken.VALUE_NULL)) { // a trailing "---" yields null
                 throw new DefinitionException(place(), "a second document (expected: one)");
             }
         }
@@ -97,7 +100,7 @@ public final class Document {
         if (depth > MAX_DEPTH) {
             throw new DefinitionException(place, "nested too deeply (expected: at most " + MAX_DEPTH + " levels)");
         }
-        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) { // the parser would give its name for a value
+        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) { // the parser would return the alias name
             throw new DefinitionException(
                     place, "*" + parser.getText() + " is a reference (expected: the value itself)");
         }

@@ -7,14 +7,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Collects the values of a file that are valid but probably not what their author meant. They stay in force as written, so that an upgrade
- * of the agent deregisters nothing. A value that is almost certainly wrong counts as a mistake and fails {@code --validate}; any other
- * gets a warning. No message quotes a value, which may be a secret.
+ * Reports values in a definition file that are valid but probably unintended. They stay in effect as written, so that upgrading the agent
+ * deregisters nothing. A value that is almost certainly wrong is an error and fails {@code --validate}; any other causes a warning.
+ * Messages never quote a value, because it may be a secret.
  */
 final class Doubts {
     private static final Set<String> STANDARD_TAGS = Set.of("", "str", "int", "float", "bool", "null");
 
-    /** A variable of a shell, Compose, Kubernetes, Windows or a template engine. */
+    /** Regular expression for the variable syntax of shells, Compose, Kubernetes, Windows and template engines. */
     private static final String VARIABLE_FORMS =
             "\\$[A-Z_][A-Z0-9_]++\\b|\\$\\{[^{}]++}|\\$\\([^()]++\\)|%[A-Z_]{3,}+%|\\{\\{[^{}]++}}";
 
@@ -35,7 +35,7 @@ final class Doubts {
         return warnings;
     }
 
-    /** A tag such as {@code !env} means something only to the tool that defines it. */
+    /** Reports a non-standard YAML tag such as {@code !env}, which the agent does not interpret. */
     void checkTag(String place, String key, String tag) {
         if (!STANDARD_TAGS.contains(tag.replace("tag:yaml.org,2002:", ""))) {
             mistakes.add(place + ": " + key + ": the YAML tag !" + tag
@@ -43,13 +43,13 @@ final class Doubts {
         }
     }
 
-    /** Checks a valid entry of {@code services}, or one of its checks. */
+    /** Lints a valid entry of {@code services}, or one of its health checks. */
     void checkEntry(Value entry) {
         for (Value value : entry.parts()) {
             switch (value.key().toLowerCase(Locale.ROOT)) {
                 case "id" -> checkId(value);
                 case "check", "checks" -> value.list(Integer.MAX_VALUE).forEach(this::checkEntry);
-                case "command" -> value.parts().forEach(this::checkArgument); // a text is expanded by the shell
+                case "command" -> value.parts().forEach(this::checkArgument); // a shell expands a string command
                 case "tag", "endpoint" -> {
                     checkSingle(value);
                     checkText(value);
@@ -63,7 +63,7 @@ final class Doubts {
         }
     }
 
-    /** Every host would register the same id, and only one of them would stay. */
+    /** Reports a variable in an instance id. It is not expanded, so every host would register the same id and only one would remain. */
     private void checkId(Value id) {
         if (VARIABLE.matcher(id.text()).find()) {
             mistakes.add(at(id) + NOT_EXPANDED);
@@ -90,7 +90,7 @@ final class Doubts {
         }
     }
 
-    /** A comma is valid in a tag and in a URI, so the text is not split. */
+    /** Warns about a comma in a single tag or endpoint. The value is not split, because commas are valid in tags and URIs. */
     private void checkSingle(Value value) {
         if (value.isText() && value.text().contains(",")) {
             warnings.add("%s: has a comma, and is read as one %s (for several, write %2$ss: [a, b])"

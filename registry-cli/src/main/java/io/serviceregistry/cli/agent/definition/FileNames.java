@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Decides by their names which files of a folder are read, in which order, and which of the others are worth a message. */
+/** Decides by name which files of a folder are read as definitions, in which order, and which skipped files are reported. */
 final class FileNames {
     private static final Pattern DEFINITION = Pattern.compile("(?i)[^.].*\\.(ya?ml|json)");
 
-    /** Hidden files, backups, disabled files, notes, and what the commands of checks use. */
+    /** Files that are skipped without a warning: hidden files, backups, disabled files, notes, and scripts and keys of check commands. */
     private static final Pattern EXPECTED = Pattern.compile(
             "(?i)[.#].*|readme.*|.*~|.*\\.(bak|old|orig|sw.|tmp|dpkg-\\w+|rpm\\w+|disabled|off|example|sample|md|log|sh|py|pem|crt|key|jks)");
 
@@ -31,13 +31,13 @@ final class FileNames {
         return DEFINITION.matcher(name(file)).matches();
     }
 
-    /** Returns true for a file that is not read although its author may expect that. */
+    /** Returns true if a file is not read as a definition although its author may expect it to be. */
     static boolean isSkipped(Path file) {
         String name = name(file);
         if (isDefinition(file) || EXPECTED.matcher(name).matches()) {
             return false;
         }
-        // Every file of a Windows mount is executable, so only one without an extension counts as a program.
+        // Every file on a Windows mount is executable, so only an executable without an extension counts as a program.
         return Files.isRegularFile(file) && (name.contains(".") || !Files.isExecutable(file));
     }
 

@@ -8,26 +8,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** What a check asks, and whom. Values: after a reload, an equal check runs on undisturbed. */
+/** The kind of a health check and its target. Compared by value, so an unchanged check keeps running after a reload. */
 public sealed interface Question {
-    /** Whether a port accepts. */
+    /** A check that a TCP port accepts connections. */
     record Tcp(Target target) implements Question {}
 
-    /** What a server answers. */
+    /** A check of the response to an HTTP request. */
     record Http(Target target, HttpQuestion request) implements Question {}
 
-    /** The health protocol of gRPC; an empty service is the whole server. */
+    /** A check that uses the gRPC health protocol. An empty service name means the whole server. */
     record Grpc(Target target, String service) implements Question {}
 
-    /** How a program ends. */
+    /** A check of the exit code of a command. */
     record Command(List<String> words, Path folder) implements Question {}
 
-    /** How another instance is; with an empty id, the best of its service. */
+    /** A check that mirrors the health of another instance or, if the id is empty, of the healthiest instance of a service. */
     record Alias(InstanceKey other) implements Question {}
 
-    /** A result that is part of the definition, such as that of a container's HEALTHCHECK. */
+    /** A check whose result is part of the definition, such as the result of a container's HEALTHCHECK. */
     record Known(Finding result) implements Question {}
 
-    /** Nothing is asked: the service reports, at least so often. */
+    /** A TTL check: the agent sends no probes, and the service must report its own status at least once per {@code ttl}. */
     record Reported(Duration ttl) implements Question {}
 }

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Values by their keys, in any letter case and with {@code _} for {@code -}. A key that nobody asks for is a mistake. */
+/**
+ * A mapping in a YAML or JSON document. Keys are case-insensitive, and {@code _} equals {@code -}. A key that is never looked up is
+ * rejected as unknown.
+ */
 public final class Section {
     private static final int MAX_KEYS = 64;
 
@@ -17,7 +20,7 @@ public final class Section {
     private final Map<String, Value> values = new LinkedHashMap<>();
     private final Set<String> asked = new LinkedHashSet<>();
 
-    /** Of a value that has keys. */
+    /** Wraps a value, which must be a mapping without duplicate keys. */
     public Section(Value whole) {
         this.whole = whole;
         for (Value value : whole.pairs(MAX_KEYS)) {
@@ -27,23 +30,23 @@ public final class Section {
         }
     }
 
-    /** A value that may be left out, or be null. */
+    /** Returns the value of a key, or empty if the key is absent or its value is null. */
     public Optional<Value> find(String key) {
         return findWritten(key).filter(value -> !value.isNothing());
     }
 
-    /** Also of a key that stands alone. */
+    /** Returns the value of a key even if it is null, or empty if the key is absent. */
     Optional<Value> findWritten(String key) {
         asked.add(key);
         return Optional.ofNullable(values.get(key));
     }
 
-    /** Returns a value without accepting its key. */
+    /** Returns the value of a key without marking the key as known. */
     Optional<Value> peek(String key) {
         return Optional.ofNullable(values.get(key));
     }
 
-    /** A value that must be there. */
+    /** Returns the value of a key, or throws {@link DefinitionException} if the key is absent. */
     public Value required(String key) {
         return findWritten(key)
                 .orElseThrow(() -> new DefinitionException(
@@ -52,7 +55,7 @@ public final class Section {
                                 + values.keySet().stream().map(Redacted::key).toList()));
     }
 
-    /** A list whose key may be in the singular or the plural. */
+    /** Returns the list under either the singular or the plural form of a key, such as {@code tag} or {@code tags}. */
     List<Value> list(String singular, int max) {
         Optional<Value> one = find(singular);
         Optional<Value> many = find(singular + 's');
@@ -65,7 +68,7 @@ public final class Section {
         return one.or(() -> many).map(value -> value.list(max)).orElse(List.of());
     }
 
-    /** To be called last. */
+    /** Throws {@link DefinitionException} if the mapping has a key that was never looked up. Call after all lookups. */
     public void refuseOtherKeys() {
         values.forEach((key, value) -> {
             if (!asked.contains(key)) {

@@ -10,14 +10,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** A part of a document, as it is written. It is read as what the reader expects, or throws {@link DefinitionException} with its place. */
+/**
+ * A scalar, list or mapping of a YAML or JSON document, as written. Each accessor converts the value to the requested type, or throws a
+ * {@link DefinitionException} with the value's location.
+ */
 public final class Value {
     private static final int MAX_QUOTED = 80;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]+");
     private static final Pattern VISIBLE = Pattern.compile("[!-~]+");
 
     enum Shape {
-        /** Null, or a key alone. As a text it is empty. */
+        /** An explicit null, or a key without a value. Reads as the empty string. */
         NOTHING,
         TEXT,
         LIST,
@@ -30,7 +33,7 @@ public final class Value {
     private final String text;
     private final List<Value> parts;
 
-    /** The text of {@link Shape#NOTHING} is its spelling, such as {@code ~}. */
+    /** Creates a value. For {@link Shape#NOTHING}, {@code text} is the spelling of the null, such as {@code ~}. */
     Value(String place, String key, Shape shape, String text, List<Value> parts) {
         this.place = place;
         this.key = key;
@@ -39,7 +42,7 @@ public final class Value {
         this.parts = parts;
     }
 
-    /** A text from outside any document, such as a part of a URL. */
+    /** Creates a scalar value that does not come from a document, such as a URL path segment. */
     public static Value of(String place, String key, String text) {
         return new Value(place, key, Shape.TEXT, text, List.of());
     }
@@ -64,7 +67,7 @@ public final class Value {
         return shape == Shape.TEXT || isNothing();
     }
 
-    /** Stripped, for places where the author of a variable would believe it expanded. Quotes nothing: it may be a secret. */
+    /** Returns the trimmed text. Rejects a variable, which would not be expanded, without quoting the text, which may be a secret. */
     String literal() {
         if (text().contains("${")) {
             throw new DefinitionException(
@@ -73,7 +76,7 @@ public final class Value {
         return text().strip();
     }
 
-    /** Any text. */
+    /** Returns the text of a scalar, or the empty string for a null. */
     public String text() {
         if (!isText()) {
             throw wrong("a single value");
@@ -84,7 +87,7 @@ public final class Value {
         return isNothing() ? "" : text;
     }
 
-    /** Like {@link #text}, but a null keeps its spelling. */
+    /** Like {@link #text}, but returns a null as it is spelled in the document. */
     String typed() {
         return isNothing() ? text : text();
     }
@@ -94,7 +97,7 @@ public final class Value {
         return parts;
     }
 
-    /** A name by the registry's rule. */
+    /** Returns the value as a name that follows the registry's naming rules. */
     public String name(int maxLength) {
         return matching(NAME, maxLength, "A-Z a-z 0-9 . _ -");
     }
@@ -111,7 +114,7 @@ public final class Value {
         return word;
     }
 
-    /** A whole number within limits. */
+    /** Returns the value as an integer from {@code min} to {@code max}, inclusive. */
     public int number(int min, int max) {
         String digits = text().strip();
         int number = digits.matches("[0-9]{1,9}") ? Integer.parseInt(digits) : -1;
@@ -121,7 +124,7 @@ public final class Value {
         return number;
     }
 
-    /** A duration within limits. */
+    /** Returns the value as a duration from {@code min} to {@code max}, inclusive. */
     public Duration duration(Duration min, Duration max) {
         Duration duration;
         try {
@@ -147,7 +150,7 @@ public final class Value {
         };
     }
 
-    /** The status of a check. */
+    /** Returns the value as a health check status: passing, warning or critical. */
     public CheckStatus status() {
         return switch (word()) {
             case "passing" -> CheckStatus.PASSING;
@@ -157,13 +160,13 @@ public final class Value {
         };
     }
 
-    /** Anything else counts as a list of one. */
+    /** Returns the items of a list. Any other value is treated as a list with one item. */
     List<Value> list(int max) {
         return isList() ? atMost(max) : List.of(this);
     }
 
     List<Value> pairs(int max) {
-        if (shape == Shape.TEXT) { // may be a header with a token, or a file that is no definition at all
+        if (shape == Shape.TEXT) { // do not quote the text: it may be a header with a token, or an unrelated file
             throw new DefinitionException(place, key + ": a single value (expected: keys and values)");
         }
         if (shape != Shape.PAIRS) {

@@ -1,6 +1,6 @@
 /**
- * What an agent is told to register and check. Files, requests and labels all go through one reader, which names the line and the
- * rule of a mistake. {@code cluster-config/agent/reference.yaml} describes the format.
+ * Definitions of the instances that the agent registers and health-checks. Files, API requests and container labels all use one parser,
+ * which reports the line and the violated rule of each error. {@code cluster-config/agent/reference.yaml} describes the format.
  */
 @NullMarked
 package io.serviceregistry.cli.agent.definition;

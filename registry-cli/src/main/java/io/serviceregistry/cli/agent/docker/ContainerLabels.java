@@ -28,10 +28,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Makes definitions of the engine's list of containers.
+ * Builds instance definitions from the labels in Docker's container list.
  *
- * <p>A container inherits the labels of its image, which a stranger may have written. So its check reaches the container itself and
- * nothing else.
+ * <p>A container inherits the labels of its image, which may be untrusted. A health check defined by labels can therefore reach only the
+ * container itself.
  */
 final class ContainerLabels {
     static final String SERVICE = "registry.service";
@@ -43,10 +43,10 @@ final class ContainerLabels {
     private static final Pattern OWN_CHECK = Pattern.compile(
             "http=/.*|tcp=|(grpc|port|name|interval|timeout|successes|failures|initial|method|statuses|body-contains|skip-verify)=.*");
     private static final Pattern PORT_WITH_PROTOCOL = Pattern.compile("(.*)/(tcp|udp)");
-    /** The end of a status such as "Up 3 seconds (health: starting)". */
+    /** Matches the health suffix of a container status such as "Up 3 seconds (health: starting)". */
     private static final Pattern HEALTH = Pattern.compile("\\((?:health: )?(healthy|unhealthy|starting)\\)");
 
-    /** Not used: the engine runs a HEALTHCHECK. */
+    /** A placeholder schedule for a container's HEALTHCHECK, which Docker runs itself. */
     private static final Schedule NO_SCHEDULE = new Schedule(Duration.ofDays(1), Duration.ofDays(1), 1, 1);
 
     private static final int SHORT_ID = 12;
@@ -64,7 +64,7 @@ final class ContainerLabels {
     }
 
     /**
-     * Reads the response to {@code GET /containers/json}, which also has containers that are paused or restarting.
+     * Parses the response to {@code GET /containers/json}, skipping containers that are paused or restarting.
      *
      * @param incarnations returns the {@linkplain Definition#incarnation incarnation} for the id of a running container
      */
@@ -93,7 +93,8 @@ final class ContainerLabels {
                 .forEach(label -> take(label.getKey(), label.getValue().asText().strip()));
         boolean udp = isUdp();
         JsonNode checkPort = check.remove("port");
-        // In the network of the host it has no address of its own, and reaches all that the agent does.
+        // A container on the host network has no address of its own, and can already reach everything that the agent
+        // can.
         if (!network.isHost()) {
             String address = network.address(findLabel("network"));
             String scheme = findLabel("scheme")
@@ -114,7 +115,7 @@ final class ContainerLabels {
         }
         if (!check.has("http") && !check.has("grpc") && !check.has("tcp")) {
             if (udp && checkPort == null) {
-                entry.remove("check"); // a UDP port accepts no connection
+                entry.remove("check"); // the default TCP check cannot probe a UDP port
             } else {
                 check.put("tcp", "");
             }
@@ -125,7 +126,7 @@ final class ContainerLabels {
         return new Definition(labelled.spec(), checks, labelled.place(), incarnations.applyAsLong(id));
     }
 
-    /** The labels decide; otherwise the service uses UDP if its port is exposed for UDP alone. */
+    /** Returns true if the labels specify UDP or, if they specify no protocol, if the service's port is exposed only for UDP. */
     private boolean isUdp() {
         Matcher port = PORT_WITH_PROTOCOL.matcher(findLabel("port").orElse(""));
         if (port.matches()) {

@@ -30,7 +30,7 @@ final class ContainerNetwork {
         return mode(owner).equals("host");
     }
 
-    /** Returns the address in the named network, or else the only one. */
+    /** Returns the container's IP address in the named network or, if no network is named, its only address. */
     String address(Optional<String> network) {
         JsonNode networks = owner.at("/NetworkSettings/Networks");
         List<String> addresses = network.map(name -> Stream.of(networks.path(name)))
@@ -43,7 +43,7 @@ final class ContainerNetwork {
         return theOnly(addresses, "addresses", "network");
     }
 
-    /** Returns the exposed ports for tcp or udp. A shared network's ports are declared on its owner, unless that is a service itself. */
+    /** Returns the exposed TCP or UDP ports. A container without ports uses those of its network's owner, unless the owner is a service. */
     List<String> ports(String protocol) {
         boolean borrows =
                 container.path("Ports").isEmpty() && !owner.path("Labels").has(ContainerLabels.SERVICE);
@@ -52,7 +52,7 @@ final class ContainerNetwork {
                 .valueStream()
                 .filter(port -> port.path("Type").asText().equals(protocol))
                 .map(port -> port.path("PrivatePort").asText())
-                .distinct() // a published port is there for IPv4 and for IPv6
+                .distinct() // a published port is listed for both IPv4 and IPv6
                 .toList();
     }
 
@@ -60,7 +60,7 @@ final class ContainerNetwork {
         return theOnly(ports(protocol), protocol.toUpperCase(Locale.ROOT) + " ports", "port");
     }
 
-    /** The engine accepts a name, an id or a prefix of an id. */
+    /** Finds a container by name, id or id prefix, as Docker does. */
     private JsonNode find(String reference, JsonNode all) {
         return all.valueStream()
                 .filter(other -> other.path("Names")

@@ -44,16 +44,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the labelled containers of a Docker engine.
+ * Watches a Docker engine, and reports its labelled containers as instance definitions.
  *
- * <p>An event triggers a new list, so a lost event or a new connection needs no care. The event {@code die} also reveals a restart that
- * was too quick for any list. While the engine is away the last list stays in force: containers can outlive it, and their checks tell.
+ * <p>Every event triggers a full container listing, so lost events and reconnects need no special handling. The {@code die} event also
+ * reveals restarts that are too quick to appear in a listing. While Docker is unreachable, the last listing stays in effect: containers can
+ * outlive the engine, and their health checks detect failures.
  *
- * <p>Confined to its own thread.
+ * <p>Confined to its own event loop.
  */
 public final class DockerContainers implements AutoCloseable {
-    // Without a version: no single one is accepted by both old and new engines, and the fields read here are in all.
-    // All containers: one without labels may own the network of one with labels.
+    // Path of the container listing. It has no API version, because old and new engines accept no common one, and all
+    // versions have the fields used here. It has no label filter, because an unlabelled container may own the network
+    // of a labelled one.
     private static final String LIST = "/containers/json";
     private static final String EVENTS = "/events?filters="
             + URLEncoder.encode(
@@ -62,10 +64,10 @@ public final class DockerContainers implements AutoCloseable {
     private static final long TICK_MILLIS = 250;
     private static final int RETRY_TICKS = 4;
     private static final int REFRESH_TICKS = 120;
-    private static final int LISTS_PER_EVENT = 2; // nothing promises that the list shows an event at once
+    private static final int LISTS_PER_EVENT = 2; // the first listing may not reflect the event yet
     private static final int MAX_SILENT_SECONDS = 30;
-    private static final int MAX_LIST_BYTES = 32 << 20; // some 3 KB a container
-    private static final int MAX_EVENT_BYTES = 1 << 20; // an event has all labels of its container
+    private static final int MAX_LIST_BYTES = 32 << 20; // about 3 KB per container
+    private static final int MAX_EVENT_BYTES = 1 << 20; // an event includes all labels of its container
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path socket;
@@ -79,7 +81,7 @@ public final class DockerContainers implements AutoCloseable {
     private int listsDue;
     private long ticks;
 
-    /** Begins to follow; the listener must not block. */
+    /** Starts watching the Docker engine at {@code socket}. The listener must not block. */
     public DockerContainers(Path socket, Consumer<Definitions> listener) {
         this.socket = socket;
         this.listener = listener;
@@ -108,7 +110,7 @@ public final class DockerContainers implements AutoCloseable {
         }
     }
 
-    /** Null when the system has no socket to give. */
+    /** Sends a GET request to Docker on a new connection. Returns null if connecting fails immediately, as when no socket is available. */
     private @Nullable Channel get(String uri, ChannelHandler... readers) {
         ChannelFuture connecting = new Bootstrap()
                 .group(thread)
@@ -133,7 +135,7 @@ public final class DockerContainers implements AutoCloseable {
         listener.accept(new Definitions(known, List.of("Docker at " + socket + ": " + why + "; trying on")));
     }
 
-    /** The head of the answer counts as an event: what happened before it is in the list that follows. */
+    /** Handles Docker's event stream. The response headers count as an event, so that a listing covers any earlier changes. */
     private final class Events extends SimpleChannelInboundHandler<HttpObject> {
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
@@ -162,7 +164,7 @@ public final class DockerContainers implements AutoCloseable {
                     incarnations.died(event.at("/Actor/ID").asText());
                 }
             } catch (IOException ignored) {
-                // The list follows in any case.
+                // A listing follows even if the event is malformed.
             }
         }
 

@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Numbers the starts of containers. A container has restarted if it was missing from a list, if the engine reported that it died, or if
- * its uptime has gone back, which also reveals a restart while events were lost.
+ * Assigns a new incarnation number to each start of a container. A container has restarted if it was missing from a listing, if Docker
+ * reported that it died, or if its uptime has decreased, which also reveals a restart whose events were lost.
  */
 final class Incarnations {
-    /** The engine rounds: "Up Less than a second", "Up 5 seconds", "Up About an hour", "Up 3 weeks (healthy)". */
+    /** Matches Docker's rounded uptime: "Up Less than a second", "Up 5 seconds", "Up About an hour", "Up 3 weeks (healthy)". */
     private static final Pattern UPTIME =
             Pattern.compile("Up (?:About an?|([0-9]{1,6})) (second|minute|hour|day|week|month|year)");
 
@@ -41,7 +41,7 @@ final class Incarnations {
         running.remove(id);
     }
 
-    /** Accepts the response to {@code GET /containers/json}. */
+    /** Updates the incarnations from the response to {@code GET /containers/json}. */
     void update(JsonNode containers) {
         Map<String, Start> next = new HashMap<>();
         for (JsonNode container : containers) {
@@ -57,7 +57,7 @@ final class Incarnations {
         running = next;
     }
 
-    /** Returns the number for a container that runs according to the last list. */
+    /** Returns the incarnation number of a container that was running in the last listing. */
     long of(String id) {
         return Objects.requireNonNull(running.get(id)).number();
     }

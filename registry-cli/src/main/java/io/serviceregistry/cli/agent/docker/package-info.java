@@ -1,4 +1,4 @@
-/** Containers with labels, as definitions. It only reads from the engine, and only at a socket that the operator has named. */
+/** Derives instance definitions from Docker container labels. Only reads from Docker, and only at a socket that the operator specifies. */
 @NullMarked
 package io.serviceregistry.cli.agent.docker;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real processes. */
+/** Tests command checks with real processes. */
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
 class CommandProberClusterTest {

@@ -31,7 +31,7 @@ class DefinitionFilesTest {
         Definitions examples = new DefinitionFiles(Path.of("../cluster-config/agent")).definitions();
 
         assertThat(examples.mistakes()).isEmpty();
-        // Only Docker's HEALTHCHECK yields a known result; a file cannot define one.
+        // Only Docker's HEALTHCHECK yields a fixed result; a file cannot define one.
         assertThat(Question.class.getPermittedSubclasses())
                 .filteredOn(kind -> examples.instances().values().stream()
                         .flatMap(each -> each.checks().stream())

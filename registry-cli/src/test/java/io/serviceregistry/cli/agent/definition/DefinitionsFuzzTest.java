@@ -4,7 +4,7 @@ import io.serviceregistry.node.testkit.Fuzz;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** A file of the agent is read, or refused with its line. Nothing of it is run. */
+/** Verifies that any definition file is either parsed or rejected with a {@code DefinitionException}. No check is run. */
 class DefinitionsFuzzTest {
     private static final String YAML = """
             services:

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever a stranger's image has for labels, its container is a mistake or an instance whose check reaches the container alone. */
+/** Verifies that any labels of an untrusted image yield either an error or an instance whose check targets only the container. */
 class ContainerLabelsFuzzTest {
     @ParameterizedTest
     @ValueSource(

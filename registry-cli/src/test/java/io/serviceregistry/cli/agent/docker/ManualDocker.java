@@ -18,21 +18,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A Docker engine on a Unix socket, with the containers that a test gives it. */
+/** A fake Docker engine on a Unix socket that serves a container list set by the test. */
 public final class ManualDocker implements AutoCloseable {
     private final Path socket;
     private final ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     private final List<SocketChannel> followers = new ArrayList<>();
     private String containers = "[]";
 
-    /** Listens, without containers. */
+    /** Starts listening, with an empty container list. */
     public ManualDocker(Path socket) throws IOException {
         this.socket = socket;
         server.bind(UnixDomainSocketAddress.of(socket));
         new Thread(this::serve, "docker").start();
     }
 
-    /** The list of one container at 127.0.0.1. */
+    /** Returns a container list with one running container at 127.0.0.1. */
     public static JsonNode listOf(int port, Map<String, String> labels) {
         return new ObjectMapper()
                 .valueToTree(List.of(Map.of(
@@ -50,13 +50,13 @@ public final class ManualDocker implements AutoCloseable {
                         Map.of("Networks", Map.of("bridge", Map.of("IPAddress", "127.0.0.1"))))));
     }
 
-    /** Has these from now on, and sends an event. */
+    /** Replaces the container list and sends a start event. */
     public synchronized void run(JsonNode list) throws IOException {
         containers = list.toString();
         send("{\"Action\":\"start\"}\n");
     }
 
-    /** Restarts the container of {@link #listOf} so quickly that no list shows it. The event is split between two chunks. */
+    /** Restarts the container of {@link #listOf} so quickly that no listing shows it. The event is split between two chunks. */
     public synchronized void restart() throws IOException {
         send("{\"Action\":\"die\",\"Actor\":");
         send("{\"ID\":\"0123456789abcdef\"}}\n{\"Action\":\"start\"}\n");
@@ -83,7 +83,7 @@ public final class ManualDocker implements AutoCloseable {
                 SocketChannel caller = server.accept();
                 answer(caller, new BufferedReader(Channels.newReader(caller, UTF_8)).readLine());
             } catch (IOException e) {
-                // The caller has left, or the engine is closed.
+                // The client has disconnected, or the server is closed.
             }
         }
     }
