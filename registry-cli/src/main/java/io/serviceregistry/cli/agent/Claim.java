@@ -108,13 +108,13 @@ final class Claim {
             words = "registered, lease " + registered.leaseId();
         } else if (state instanceof RegistrationState.Rejected rejected
                 && !(rejected.cause() instanceof InstanceExistsException)) {
-            words = "refused: " + rejected.cause().getMessage();
+            words = "rejected: " + rejected.cause().getMessage();
         } else if (state.isFinal()) {
-            words = "somebody else has registered this id; waiting until it is free";
+            words = "another client has registered this id; waiting until it is free";
         } else if (refusal.isPresent()) {
-            words = ErrorReport.of(refusal.get()).message() + "; trying on";
+            words = ErrorReport.of(refusal.get()).message() + "; retrying";
         } else if (state instanceof RegistrationState.Unreachable) {
-            words = "no node answers renewals; trying on";
+            words = "no node responds to renewals; retrying";
         } else if (overdue && !explained) {
             explain(registration);
         }
@@ -128,7 +128,7 @@ final class Claim {
         } catch (RegistryException e) {
             words = String.valueOf(e.getMessage())
                             .replace(registration.spec().key() + " is not registered after 0 ms", "still registering")
-                    + "; trying on";
+                    + "; retrying";
         }
     }
 }

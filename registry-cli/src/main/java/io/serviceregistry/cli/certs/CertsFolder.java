@@ -91,7 +91,7 @@ public record CertsFolder(Path root) {
                             .flatMap(id -> Stream.of(rootsOf(id), certificateOf(id), keyOf(id)))
                             .anyMatch(Files::exists)) {
                 throw new CertsException(
-                        root + " has a CA or its files already: use 'certs renew', 'certs add' or another folder");
+                        root + " already has a CA or its files: use 'certs renew', 'certs add' or another folder");
             }
             CertifiedKey ca = Issuance.authority(now);
             byte[] roots = Pem.of(ca.certificate());
@@ -162,8 +162,8 @@ public record CertsFolder(Path root) {
             NodeCertificate found =
                     NodeCertificate.of(Pem.certificates(certificateOf(nodeId)).get(0));
             if (!found.names().nodeId().equals(nodeId)) {
-                throw new CertsException(certificateOf(nodeId) + " is of the node "
-                        + found.names().nodeId() + " (expected: " + nodeId + ", as its folder)");
+                throw new CertsException(certificateOf(nodeId) + " belongs to node "
+                        + found.names().nodeId() + " (expected: " + nodeId + ", the name of its folder)");
             }
             return found;
         } catch (IOException | CertificateException e) {
@@ -212,7 +212,7 @@ public record CertsFolder(Path root) {
                 return ca;
             }
         }
-        throw new CertsException(roots() + " has no CA that 'certs init' has made for " + caKey());
+        throw new CertsException(roots() + " contains no CA created by 'certs init' for " + caKey());
     }
 
     /** Applies a change under the folder's lock. Otherwise concurrent commands could pair the key of one with the other's certificate. */
@@ -240,7 +240,7 @@ public record CertsFolder(Path root) {
         for (String name : names.toList()) {
             if (!taken.add(name) || Files.exists(ofOtherKind.apply(name))) {
                 throw new IllegalArgumentException(what + ": '" + name
-                        + "' (expected: each once among nodes and clients, and not the name of a file of the CA)");
+                        + "' (expected: unique among nodes and clients, and not the name of a CA file)");
             }
         }
     }
@@ -248,13 +248,13 @@ public record CertsFolder(Path root) {
     /** Wraps an exception and adds the cause in words, because the message of most file exceptions is only the file name. */
     private CertsException failure(Exception e) {
         if (e instanceof NoSuchFileException) {
-            return new CertsException(e.getMessage() + " is not there", e);
+            return new CertsException(e.getMessage() + " does not exist", e);
         }
         if (e instanceof AccessDeniedException) {
             return new CertsException(e.getMessage() + ": permission denied", e);
         }
         if (e instanceof FileAlreadyExistsException) {
-            return new CertsException(e.getMessage() + " is no folder", e);
+            return new CertsException(e.getMessage() + " is not a folder", e);
         }
         return new CertsException(root + ": " + e.getMessage(), e);
     }

@@ -51,7 +51,7 @@ final class Pem {
             return KeyFactory.getInstance("EC")
                     .generatePrivate(new PKCS8EncodedKeySpec(blocks(file, KEY).get(0)));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new CertsException(file + " is no key that 'certs init' has made", e);
+            throw new CertsException(file + " is not a key created by 'certs init'", e);
         }
     }
 

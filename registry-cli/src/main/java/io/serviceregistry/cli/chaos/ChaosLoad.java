@@ -190,13 +190,12 @@ final class ChaosLoad implements AutoCloseable {
         stopping = true;
         threads.shutdown();
         if (!threads.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-            findings.violated("Availability: requests never end");
+            findings.violated("Availability: requests do not complete");
         }
         for (Registration registration : kept) {
             var counters = registration.counters();
             if (counters.recoveries() > 0 || counters.reRegistrations() > 0) {
-                findings.violated("NoEarlyExpiry: " + registration.spec().key().instanceId() + " lapsed "
-                        + counters.recoveries() + " times and was registered again " + counters.reRegistrations()
+                findings.violated("NoEarlyExpiry: " + registration.spec().key().instanceId() + " expired " + counters.recoveries() + " times and was registered again " + counters.reRegistrations()
                         + " times");
             }
         }
@@ -210,12 +209,12 @@ final class ChaosLoad implements AutoCloseable {
         try {
             long lapses = its.getInstance(key).instance().lapses();
             if (lapses > 0) {
-                findings.violated("NoEarlyExpiry: " + node + " counts " + lapses + " lapses of " + key.instanceId());
+                findings.violated("NoEarlyExpiry: " + node + " counts " + lapses + " expirations of " + key.instanceId());
             }
         } catch (InstanceNotFoundException e) {
-            findings.violated("AckedMeansDurable: " + node + " does not hold " + key.instanceId());
+            findings.violated("AckedMeansDurable: " + node + " has lost " + key.instanceId());
         } catch (RegistryException e) {
-            findings.violated("Availability: " + node + " does not answer at the end: " + e.getMessage());
+            findings.violated("Availability: " + node + " does not respond at the end of the run: " + e.getMessage());
         }
     }
 

@@ -23,7 +23,7 @@ public record ChaosPlan(long seed, int faults, List<ContainerFault> kinds, int l
             throw new IllegalArgumentException("leases: " + leases + " (expected: 1.." + MAX + ')');
         }
         if (kinds.isEmpty()) {
-            throw new IllegalArgumentException("kinds: none (expected: one at least)");
+            throw new IllegalArgumentException("kinds: none (expected: at least one)");
         }
     }
 }

@@ -84,15 +84,15 @@ public final class ChaosRun implements AutoCloseable {
     public ChaosReport run() throws InterruptedException {
         List<ContainerFault> kinds = possible();
         if (kinds.isEmpty()) {
-            throw new ComposeException("nothing that was asked for can be done here: " + String.join("; ", skipped));
+            throw new ComposeException("none of the requested faults can be injected: " + String.join("; ", skipped));
         }
         if (!awaitWell()) {
-            findings.violated("Availability: the cluster is not well before the first fault: "
+            findings.violated("Availability: the cluster is not healthy before the first fault: "
                     + look.get().complaint());
             return report();
         }
         load.begin(plan.leases());
-        say(plan.leases() + " leases are kept, and all nodes written to and read from");
+        say(plan.leases() + " leases are being renewed; writing to and reading from all nodes");
         for (int number = 1; number <= plan.faults() && findings.violations().isEmpty(); number++) {
             strike(number, kinds);
         }
@@ -119,12 +119,12 @@ public final class ChaosRun implements AutoCloseable {
         long writes = findings.writes() + WORK;
         long reads = findings.reads() + WORK;
         if (!await(() -> findings.writes() >= writes && findings.reads() >= reads)) {
-            findings.violated("Availability: the cluster does not serve before fault " + number);
+            findings.violated("Availability: the cluster is not serving requests before fault " + number);
             return;
         }
         ContainerFault kind = next(kinds);
         if (kind.changesDisk() && !awaitRedundancy()) {
-            findings.violated("Availability: not all members are ready and vote before fault " + number);
+            findings.violated("Availability: not all members are ready voters before fault " + number);
             return;
         }
         String leader = look.get().leader().orElse("");
@@ -136,7 +136,7 @@ public final class ChaosRun implements AutoCloseable {
                         plan.faults(),
                         kind,
                         node.id(),
-                        node.id().equals(leader) ? ", which leads," : "",
+                        node.id().equals(leader) ? " (leader)" : "",
                         lasts.toMillis() / 1e3));
         synchronized (underWay) { // close() must not miss a fault that is being injected
             if (closed.get()) {
@@ -150,14 +150,14 @@ public final class ChaosRun implements AutoCloseable {
         long endedNanos = clock.monotonicNanos();
         if (!awaitWell()) {
             findings.violated(
-                    "Availability: the cluster does not heal: " + look.get().complaint());
+                    "Availability: the cluster does not recover: " + look.get().complaint());
             return;
         }
         if (kind.changesDisk() && !awaitRedundancy()) {
-            findings.violated("Availability: " + node.id() + " does not vote again after its " + kind);
+            findings.violated("Availability: " + node.id() + " does not rejoin as a voter after its " + kind);
             return;
         }
-        say("  well again %.1f s after its end; %,d writes, %,d reads, %,d renewals so far"
+        say("  recovered %.1f s after the fault; %,d writes, %,d reads, %,d renewals so far"
                 .formatted(
                         (clock.monotonicNanos() - endedNanos) / 1e9,
                         findings.writes(),

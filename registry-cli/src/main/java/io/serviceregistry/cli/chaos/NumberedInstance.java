@@ -56,7 +56,7 @@ final class NumberedInstance {
                     + ", after registration " + acknowledgedBefore + " was acknowledged");
         } else if (number > attempted) {
             findings.violated("Linearizable: " + node + " shows registration " + number + " of " + key.instanceId()
-                    + ", which has made " + attempted);
+                    + ", but the last one sent is " + attempted);
         }
     }
 }

@@ -50,7 +50,7 @@ public record ClusterReport(List<MemberReport> members, Agreement agreement) {
     /** Returns a human-readable description of the cluster's problem, or the empty string if it is healthy. */
     public String complaint() {
         if (agreement == Agreement.DIFFER) {
-            return "the nodes disagree: their digests differ at the same log index";
+            return "the nodes have diverged: their state digests differ at the same log index";
         }
         List<String> unhealthy = members.stream()
                 .filter(member -> !member.healthy() && !member.refuses())
@@ -64,12 +64,12 @@ public record ClusterReport(List<MemberReport> members, Agreement agreement) {
                 .map(MemberReport::id)
                 .toList();
         if (!refusing.isEmpty()) {
-            return "running, but refusing this caller: " + String.join(", ", refusing);
+            return "running, but denying access to this caller: " + String.join(", ", refusing);
         }
         if (!isServing()) {
             return "the nodes do not agree on one leader";
         }
-        return agreement == Agreement.AGREE ? "" : "the nodes were not seen at the same log index; try again";
+        return agreement == Agreement.AGREE ? "" : "the nodes did not report the same log index; try again";
     }
 
     private static boolean knows(MemberReport member, String leader) {

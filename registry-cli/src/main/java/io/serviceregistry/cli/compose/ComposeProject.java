@@ -84,7 +84,7 @@ public final class ComposeProject {
         return nodes().stream()
                 .filter(now -> now.service().equals(node.service()))
                 .findFirst()
-                .orElseThrow(() -> new ComposeException("there is no container of " + node.service() + " any more"));
+                .orElseThrow(() -> new ComposeException("the container of " + node.service() + " no longer exists"));
     }
 
     /** Returns a fault injector for the nodes' containers. */
@@ -111,7 +111,7 @@ public final class ComposeProject {
         Program.Ended ended =
                 credentials.exec(docker, node.container(), "registryctl", "--output", "json", "cluster", "status");
         if (LASTING_EXIT_CODES.contains(ended.exitCode())) {
-            throw new ComposeException("registryctl in the container of " + node.id() + " says: " + ended.lastWords());
+            throw new ComposeException("registryctl in the container of " + node.id() + " failed: " + ended.lastWords());
         }
         return ended.out().isBlank() ? Optional.empty() : Optional.of(new Status(ended.exitCode() == 0, ended.out()));
     }

@@ -55,7 +55,7 @@ record Program(List<String> beginning) {
             throw new ComposeException("'" + beginning.get(0) + "' cannot be run: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ComposeException("interrupted while '" + String.join(" ", command) + "' ran");
+            throw new ComposeException("interrupted while running '" + String.join(" ", command) + "'");
         }
     }
 
@@ -69,7 +69,7 @@ record Program(List<String> beginning) {
         Ended ended = run(setup, arguments);
         if (ended.exitCode() != 0) {
             throw new ComposeException("'" + String.join(" ", beginning) + ' ' + String.join(" ", arguments)
-                    + "' ended with " + ended.exitCode() + ": " + ended.lastWords());
+                    + "' exited with code " + ended.exitCode() + ": " + ended.lastWords());
         }
         return ended.out();
     }

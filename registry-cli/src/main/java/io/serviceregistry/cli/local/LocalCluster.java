@@ -62,7 +62,7 @@ public final class LocalCluster {
             } else if (!existing.get().equals(wanted)) {
                 new LocalCluster(folder, existing.get(), clock)
                         .requireStopped(
-                                "to turn TLS or --all-apis on or off, or rights on, run 'cluster down' first: the data stays");
+                                "to change TLS or --all-apis, or to enable access control, run 'cluster down' first: the" + " data is kept");
                 folder.create(wanted);
             }
             return new LocalCluster(folder, wanted, clock);
@@ -123,7 +123,7 @@ public final class LocalCluster {
     public Map<String, NodeRestore.Ended> runOffline(
             NodeJvm jvm, Path distribution, List<String> arguments, Consumer<String> steps) {
         try (ClusterLock lock = ClusterLock.take(folder)) {
-            requireStopped("run 'cluster down' first: the data stays");
+            requireStopped("run 'cluster down' first: the data is kept");
             LocalCertificates.provide(folder.certs(), plan, clock.now());
             Map<String, NodeRestore.Ended> results = new TreeMap<>();
             for (LocalNode node : plan.nodes()) {
@@ -201,7 +201,7 @@ public final class LocalCluster {
             for (NodeProcess process : stopped) {
                 process.findBusyPort().ifPresent(busy -> {
                     throw new LocalClusterException(
-                            busy + "; stop that, or choose other ports for a new cluster with --port-offset");
+                            busy + "; stop it, or choose other ports for a new cluster with --port-offset");
                 });
             }
             stopped.forEach(process -> process.start(jvm, distribution, supervision));
@@ -275,7 +275,7 @@ public final class LocalCluster {
     private void requireStopped(String otherwise) {
         for (NodeProcess process : processes()) {
             if (!process.isGone()) {
-                throw new LocalClusterException(process.node().id() + " runs; " + otherwise);
+                throw new LocalClusterException(process.node().id() + " is running; " + otherwise);
             }
         }
     }

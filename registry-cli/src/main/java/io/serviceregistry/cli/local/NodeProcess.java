@@ -100,7 +100,7 @@ public final class NodeProcess {
                 Files.createFile(folder.keepStopped());
             }
         } catch (IOException e) {
-            throw new LocalClusterException(node.id() + " cannot be kept stopped: " + e.getMessage());
+            throw new LocalClusterException("cannot disable restarts of " + node.id() + ": " + e.getMessage());
         }
     }
 

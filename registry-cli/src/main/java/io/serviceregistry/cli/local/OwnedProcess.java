@@ -111,7 +111,7 @@ final class OwnedProcess {
             String output = new String(process.getInputStream().readAllBytes()).trim();
             if (!process.waitFor(5, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IOException(command.get(0) + " hangs");
+                throw new IOException(command.get(0) + " timed out");
             }
             if (process.exitValue() != 0) {
                 throw new IOException(output);

@@ -65,7 +65,7 @@ public record StateFolder(Path root) {
         boolean hadTls = findPlan().map(ClusterPlan::tls).orElse(false);
         if (plan.tls() && !hadTls && Files.exists(certs().root())) {
             throw new LocalClusterException(
-                    certs().root() + " is not of the local cluster; move it, or use another --dir");
+                    certs().root() + " does not belong to the local cluster; move it, or use another --dir");
         }
         Properties properties = new Properties();
         properties.setProperty(NODES, Integer.toString(plan.nodeCount()));

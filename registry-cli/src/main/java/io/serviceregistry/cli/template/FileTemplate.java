@@ -139,7 +139,7 @@ public final class FileTemplate {
             if (name.equals("tags") || name.equals(ServiceValues.INSTANCES) || name.startsWith("endpoint.")) {
                 throw wrong(
                         "'" + name
-                                + "' is no text (expected: a section, such as {{#tags}}{{.}}{{/tags}} or {{#endpoint.admin}}{{port}}{{/endpoint.admin}})");
+                                + "' is not a scalar (expected: a section, such as {{#tags}}{{.}}{{/tags}} or" + " {{#endpoint.admin}}{{port}}{{/endpoint.admin}})");
             }
             note(name);
         }
@@ -173,7 +173,7 @@ public final class FileTemplate {
 
         @Override
         public boolean visitInclude(String name) {
-            throw wrong("'" + name + "' is a part (expected: a template in one piece)");
+            throw wrong("'" + name + "' is a partial (expected: a self-contained template)");
         }
 
         @Override

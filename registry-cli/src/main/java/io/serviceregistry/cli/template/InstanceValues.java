@@ -106,7 +106,7 @@ final class InstanceValues {
                         "ip", host.isIp())));
         if (values.isEmpty()) {
             // Log only the host, because the URI may contain a password.
-            warnings.accept("left out an endpoint of " + spec.key()
+            warnings.accept("skipped an endpoint of " + spec.key()
                     + parsed.map(uri -> ": host '" + uri.host() + "'").orElse("")
                     + " (expected: a valid host name or a unicast IP address, and a port)");
         }

@@ -34,8 +34,8 @@ final class ServiceValues {
         for (InstanceKey key : preferredFirst) {
             InstanceKey first = byWord.putIfAbsent(folded(key), key);
             if (first != null && !first.service().equals(key.service())) {
-                warnings.accept("left out the service " + key.namespace() + '/' + key.service()
-                        + ": a proxy cannot tell its name from " + first.service());
+                warnings.accept("skipped the service " + key.namespace() + '/' + key.service()
+                        + ": in a proxy configuration, its name would collide with " + first.service());
             }
         }
         Map<String, List<InstanceSpec>> byService = healthy.stream()

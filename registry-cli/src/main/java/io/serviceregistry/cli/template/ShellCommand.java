@@ -45,7 +45,7 @@ public record ShellCommand(String option, String command, Duration timeout, Opti
             throw failed("took longer than --reload-timeout, and was killed");
         }
         if (process.exitValue() != 0) {
-            throw failed("ended with " + process.exitValue());
+            throw failed("exited with code " + process.exitValue());
         }
     }
 

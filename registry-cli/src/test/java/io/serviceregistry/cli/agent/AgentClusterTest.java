@@ -173,7 +173,7 @@ class AgentClusterTest {
         Claim claim = new Claim(client, good, 0);
         soon().untilAsserted(() -> {
             claim.pursue(bad, 0);
-            assertThat(claim.words()).startsWith("refused");
+            assertThat(claim.words()).startsWith("rejected");
         });
 
         soon().untilAsserted(() -> {
@@ -332,7 +332,7 @@ class AgentClusterTest {
         client.register(InstanceSpec.of(InstanceKey.of("rivalled", "1"))
                 .withZone("rival")
                 .withLease(LeasePolicy.withoutTtl()));
-        agent.awaitLog("rivalled/1: somebody else");
+        agent.awaitLog("rivalled/1: another client");
         put("removed/1", "{'ttl': '1h'}");
         agent.awaitLog("removed/1: registered");
         put("steady/1", "{'ttl': '" + TTL.toSeconds() + "s'}");
@@ -359,9 +359,9 @@ class AgentClusterTest {
         node = Node.start(config, new RecordingFaults());
         long started = System.nanoTime();
 
-        agent.awaitLog("steady/1: no node answers");
+        agent.awaitLog("steady/1: no node responds");
         soon().untilAsserted(
-                        () -> assertThat(agent.call("GET /v1/instances", "")).doesNotContain("no node answers"));
+                        () -> assertThat(agent.call("GET /v1/instances", "")).doesNotContain("no node responds"));
         awaitStatus("steady", UP);
         InstanceAnswer after = client.getInstance(steady);
         // After the node restarts, a lease gets one more TTL as a grace period.

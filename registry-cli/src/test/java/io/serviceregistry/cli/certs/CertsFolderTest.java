@@ -61,7 +61,7 @@ class CertsFolderTest {
     void aCaIsNeverReplaced() throws Exception {
         String key = Files.readString(certs.caKey());
         assertThatThrownBy(() -> certs.init(List.of(new NodeNames("c", "n2", List.of("h"))), NOW))
-                .hasMessageContaining("has a CA");
+                .hasMessageContaining("already has a CA");
         assertThat(certs.caKey()).hasContent(key);
     }
 
@@ -78,7 +78,7 @@ class CertsFolderTest {
         X509Certificate before = verified();
         Files.createFile(certs.root().resolve("n2"));
         assertThatThrownBy(() -> certs.issue(List.of(N1, new NodeNames("c", "n2", List.of("h"))), NOW))
-                .hasMessageContaining("is no folder");
+                .hasMessageContaining("is not a folder");
         assertThat(verified()).isEqualTo(before);
         assertThat(certs.root().resolve("n1")).isDirectoryNotContaining("glob:**.unfinished");
     }

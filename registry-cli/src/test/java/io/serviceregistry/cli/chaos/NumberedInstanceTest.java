@@ -50,7 +50,7 @@ class NumberedInstanceTest {
         instance.attempt();
         instance.read("n1", instance.acknowledged(), OptionalLong.of(2));
         assertThat(findings.violations())
-                .containsExactly("Linearizable: n1 shows registration 2 of written-0, which has made 1");
+                .containsExactly("Linearizable: n1 shows registration 2 of written-0, but the last one sent is 1");
     }
 
     @Test

@@ -96,7 +96,7 @@ class ClusterCheckTest {
     void aNodeThatRefusesTheCallerIsNotCalledDead() {
         says("n1", leader(41, "aa"));
         refusing.addAll(List.of("n2", "n3"));
-        assertThat(check.compare(THREE).complaint()).isEqualTo("running, but refusing this caller: n2, n3");
+        assertThat(check.compare(THREE).complaint()).isEqualTo("running, but denying access to this caller: n2, n3");
 
         refusing.add("n1");
         assertThatThrownBy(() -> check.compare(THREE)).isInstanceOf(UnauthenticatedException.class);

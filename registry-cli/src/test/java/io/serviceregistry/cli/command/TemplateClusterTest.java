@@ -53,7 +53,7 @@ class TemplateClusterTest {
                     "--reload=cd '" + folder + "' && grep -q p2 out && cp out loaded")) {
                 await().atMost(PATIENCE)
                         .untilAsserted(
-                                () -> assertThat(template.printed().err()).contains("ended with 1; trying again"));
+                                () -> assertThat(template.printed().err()).contains("exited with code 1; trying again"));
                 register(client, "p2");
                 await().atMost(PATIENCE)
                         .untilAsserted(
@@ -77,7 +77,7 @@ class TemplateClusterTest {
         RunningCommand rejected =
                 template(address, "all", "--once", "--timeout=1m", "--check=grep -q absent \"$1\"", "--reload=true");
         assertThat(rejected.awaitEnd()).isEqualTo(1);
-        assertThat(rejected.printed().err()).contains("default/odd/o1: host 'a..b'", "--check ended with 1");
+        assertThat(rejected.printed().err()).contains("default/odd/o1: host 'a..b'", "--check exited with code 1");
         assertThat(rejected.printed().out()).isEmpty();
         assertThat(folder.resolve("all")).doesNotExist();
 

@@ -63,7 +63,7 @@ class ComposeProjectTest {
     void whatFailsSaysWhy() {
         assertThatThrownBy(() -> project.start(new ComposeNode("n1", "first", "c1")))
                 .isInstanceOf(ComposeException.class)
-                .hasMessageEndingWith("start first' ended with 3: no such container");
+                .hasMessageEndingWith("start first' exited with code 3: no such container");
     }
 
     @Test

@@ -77,7 +77,7 @@ class ContainerFaultsTest {
                 scripts.program("docker", "echo 4711\n"),
                 scripts.program("nsenter", "echo 'not permitted' >&2\nexit 1\n"));
         assertThat(without.whyNot(ContainerFault.LOSS, List.of(NODE)))
-                .hasValueSatisfying(reason -> assertThat(reason).endsWith("ended with 1: not permitted"));
+                .hasValueSatisfying(reason -> assertThat(reason).endsWith("exited with code 1: not permitted"));
     }
 
     @Test

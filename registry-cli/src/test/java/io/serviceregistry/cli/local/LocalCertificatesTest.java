@@ -59,7 +59,7 @@ class LocalCertificatesTest {
     void certificatesOfSomebodyElseAreNeitherUsedNorDeleted() {
         folder.certs().init(List.of(), clock.now());
         assertThatThrownBy(() -> LocalCluster.findOrCreate(folder, PLAN, clock))
-                .hasMessageContaining("is not of the local cluster");
+                .hasMessageContaining("does not belong to the local cluster");
         LocalCluster.findOrCreate(folder, PLAN.withTls(false), clock).delete();
         assertThat(folder.certs().caKey()).exists();
     }

@@ -154,7 +154,7 @@ class LocalClusterTest {
         start(cluster);
         assertThatThrownBy(cluster::delete)
                 .isInstanceOf(LocalClusterException.class)
-                .hasMessageContaining("runs");
+                .hasMessageContaining("is running");
         cluster.stopAll();
         cluster.delete();
         assertThat(folder.root()).doesNotExist();

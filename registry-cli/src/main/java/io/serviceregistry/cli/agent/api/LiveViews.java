@@ -126,7 +126,7 @@ final class LiveViews {
             }
             ServiceSnapshot known = view.current();
             if (known.source() == ServiceSnapshot.Source.NONE) {
-                return Answer.error(503, "UNAVAILABLE", "the registry has not told the agent of this service yet");
+                return Answer.error(503, "UNAVAILABLE", "the agent has not yet received this service from the registry");
             }
             ObjectNode json = JsonNodeFactory.instance
                     .objectNode()

@@ -43,7 +43,7 @@ final class AliasProber implements Prober {
             return Finding.critical("the agent may not discover " + name);
         }
         if (known.source() == ServiceSnapshot.Source.NONE) {
-            return Finding.critical("nothing is known of " + name + " yet");
+            return Finding.critical("no data received for " + name + " yet");
         }
         return known.all().stream()
                 .filter(instance -> any || instance.spec().key().equals(other))

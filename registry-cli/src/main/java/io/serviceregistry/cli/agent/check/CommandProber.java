@@ -94,7 +94,7 @@ final class CommandProber implements Prober {
     private void skip(PendingFinding probe, Throwable cause) {
         if (!skipping) {
             skipping = true;
-            log.accept("no room to run " + command.words().get(0) + ", whose check keeps its status: "
+            log.accept("not enough resources to run " + command.words().get(0) + "; its check keeps its status: "
                     + cause.getMessage());
         }
         probe.completeExceptionally(new RejectedExecutionException(cause));

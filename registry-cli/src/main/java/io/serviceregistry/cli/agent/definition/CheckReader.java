@@ -123,7 +123,7 @@ final class CheckReader {
     private static String method(Value method, Section check) {
         if (method.word().equals("head")
                 && !check.find("body-contains").map(Value::text).orElse("").isEmpty()) {
-            throw method.wrong("one that gets a body, as body-contains is given");
+            throw method.wrong("a method whose response has a body, because body-contains is set");
         }
         return method.name(DefinitionReader.MAX_SHORT_NAME);
     }
@@ -198,7 +198,7 @@ final class CheckReader {
 
     private Question alias(Value value) {
         if (value.isText()) {
-            throw value.wrong("{service: NAME}, with id and namespace if need be");
+            throw value.wrong("{service: NAME}, optionally with id and namespace");
         }
         Section alias = new Section(value);
         InstanceKey other = new InstanceKey(
@@ -212,7 +212,7 @@ final class CheckReader {
         alias.refuseOtherKeys();
         InstanceKey own = instance.key();
         if (other.equals(own) || other.equals(new InstanceKey(own.namespace(), own.service(), ""))) {
-            throw value.wrong("another instance or service: one that waits for itself never passes");
+            throw value.wrong("another instance or service: an alias of itself never passes");
         }
         return new Question.Alias(other);
     }

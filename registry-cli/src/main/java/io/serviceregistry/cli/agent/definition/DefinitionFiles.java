@@ -126,7 +126,7 @@ public final class DefinitionFiles {
             // Opening a named pipe would block forever.
             return Files.isRegularFile(file)
                     ? new Content(TextFile.read(file), null)
-                    : new Content("", "is no regular file");
+                    : new Content("", "is not a regular file");
         } catch (IOException e) {
             return unreadable(e);
         }

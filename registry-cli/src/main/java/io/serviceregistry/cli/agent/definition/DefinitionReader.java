@@ -104,7 +104,7 @@ public final class DefinitionReader {
     public static DefinitionException twice(Definition first, Definition second) {
         return new DefinitionException(
                 second.place(),
-                second.key() + " is already defined by " + first.place() + " (expected: an id of its own)");
+                second.key() + " is already defined by " + first.place() + " (expected: a unique id)");
     }
 
     private static Definition read(Value entry, @Nullable InstanceKey key, @Nullable Path folder) {
@@ -152,7 +152,7 @@ public final class DefinitionReader {
                 throw value.wrong("a URI with scheme, host and port, such as http://10.0.0.7:8080");
             }
             if (!endpoint.name().isEmpty() && !names.add(endpoint.name())) {
-                throw value.wrong("a name of its own");
+                throw value.wrong("a unique name");
             }
             endpoints.add(endpoint);
         }

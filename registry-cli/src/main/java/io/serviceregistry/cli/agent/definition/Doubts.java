@@ -86,7 +86,7 @@ final class Doubts {
         String text = argument.typed();
         if (text.equals("~") || text.startsWith("~/") || VARIABLE.matcher(text).matches()) {
             warnings.add(at(argument)
-                    + ": no shell expands ~ or variables in a list (for a shell, write the command as one text)");
+                    + ": no shell expands ~ or variables in a list (for a shell, write the command as one string)");
         }
     }
 
@@ -101,7 +101,7 @@ final class Doubts {
     private void checkNull(Value value) {
         if (value.isNothing() && !value.typed().isEmpty()) {
             warnings.add(
-                    at(value) + ": " + value.typed() + " is read as an empty text (for the text itself, use quotes)");
+                    at(value) + ": " + value.typed() + " is read as an empty string (use quotes for the literal text)");
         }
     }
 

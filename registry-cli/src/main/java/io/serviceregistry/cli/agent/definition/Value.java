@@ -82,7 +82,7 @@ public final class Value {
             throw wrong("a single value");
         }
         if (!UTF_8.newEncoder().canEncode(text)) {
-            throw wrong("text without half a surrogate pair");
+            throw wrong("text without an unpaired surrogate");
         }
         return isNothing() ? "" : text;
     }

@@ -107,7 +107,7 @@ final class ContainerLabels {
                     checkPort == null ? own : uri(scheme, address, "registry.check.port", checkPort.asText()));
             entry.putIfAbsent("endpoint", entry.textNode(own));
         } else if (!entry.has("endpoint")) {
-            throw new DefinitionException(place, "has the network of the host (expected: a label registry.endpoint)");
+            throw new DefinitionException(place, "uses the host network (expected: a label registry.endpoint)");
         } else if (checkPort != null) {
             EndpointUri.read(entry.path("endpoint").asText().replaceFirst("^[\\w.-]+=", ""))
                     .ifPresent(own -> check.put(

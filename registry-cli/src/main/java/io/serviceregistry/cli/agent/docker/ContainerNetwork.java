@@ -72,7 +72,7 @@ final class ContainerNetwork {
                                 && other.path("Id").asText().startsWith(reference))
                         .findFirst())
                 .orElseThrow(() -> new DefinitionException(
-                        place, "shares the network of container " + reference + " (expected: a container that runs)"));
+                        place, "shares the network of container " + reference + " (expected: a running container)"));
     }
 
     private String theOnly(List<String> found, String what, String label) {

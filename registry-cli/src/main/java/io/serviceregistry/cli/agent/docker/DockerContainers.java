@@ -132,7 +132,7 @@ public final class DockerContainers implements AutoCloseable {
     private void failed(Throwable cause) {
         String why =
                 Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
-        listener.accept(new Definitions(known, List.of("Docker at " + socket + ": " + why + "; trying on")));
+        listener.accept(new Definitions(known, List.of("Docker at " + socket + ": " + why + "; retrying")));
     }
 
     /** Handles Docker's event stream. The response headers count as an event, so that a listing covers any earlier changes. */
@@ -181,7 +181,7 @@ public final class DockerContainers implements AutoCloseable {
                     ? JSON.readTree(answer.content().toString(UTF_8))
                     : JSON.missingNode();
             if (!containers.isArray()) {
-                throw new IOException("answers " + answer.status() + " without a list of containers");
+                throw new IOException("returned " + answer.status() + " without a list of containers");
             }
             incarnations.update(containers);
             Definitions definitions = ContainerLabels.read(containers, incarnations::of);

@@ -59,7 +59,7 @@ class DefinitionFilesTest {
         check: {tcp: 9000} | nothing after tcp:
         check: {tcp: ':9000'} | nothing after tcp:
         check: {alias: cache} | {service: NAME}
-        check: {http: /, method: head, body-contains: a} | one that gets a body
+        check: {http: /, method: head, body-contains: a} | a method whose response has a body
         id: ${HOSTNAME} | nothing is expanded
         check: {http: '/${PATH}'} | nothing is expanded
         check: {http: /, headers: {X: '${TOKEN}'}} | nothing is expanded
@@ -71,7 +71,7 @@ class DefinitionFilesTest {
         check: {command: ~} | a program
         tags: a,b | a list in brackets
         check: {command: []} | a program
-        check: {alias: {service: web}} | waits for itself
+        check: {alias: {service: web}} | an alias of itself
         checks: [{ttl: 1s}, {ttl: 1s, name: ttl}] | no other check
         """)
     void aMistakeHasItsFileLineAndRule(String line, String rule) throws IOException {
@@ -208,7 +208,7 @@ class DefinitionFilesTest {
         id: web-$host | nothing is expanded
         check: {http: /$STAGE/health} | nothing is expanded
         check: {command: [ls, ~]} | no shell expands
-        metadata: {a: null} | is read as an empty text
+        metadata: {a: null} | is read as an empty string
         """)
     void aDoubtfulValueGetsAWarning(String line, String warning) throws IOException {
         DefinitionFiles files = new DefinitionFiles(write("web.yaml", WEB + "  " + line));
