@@ -195,8 +195,9 @@ final class ChaosLoad implements AutoCloseable {
         for (Registration registration : kept) {
             var counters = registration.counters();
             if (counters.recoveries() > 0 || counters.reRegistrations() > 0) {
-                findings.violated("NoEarlyExpiry: " + registration.spec().key().instanceId() + " expired " + counters.recoveries() + " times and was registered again " + counters.reRegistrations()
-                        + " times");
+                findings.violated(
+                        "NoEarlyExpiry: " + registration.spec().key().instanceId() + " expired " + counters.recoveries()
+                                + " times and was registered again " + counters.reRegistrations() + " times");
             }
         }
         ofNode.forEach((node, its) -> {
@@ -209,7 +210,8 @@ final class ChaosLoad implements AutoCloseable {
         try {
             long lapses = its.getInstance(key).instance().lapses();
             if (lapses > 0) {
-                findings.violated("NoEarlyExpiry: " + node + " counts " + lapses + " expirations of " + key.instanceId());
+                findings.violated(
+                        "NoEarlyExpiry: " + node + " counts " + lapses + " expirations of " + key.instanceId());
             }
         } catch (InstanceNotFoundException e) {
             findings.violated("AckedMeansDurable: " + node + " has lost " + key.instanceId());

@@ -111,7 +111,8 @@ public final class ComposeProject {
         Program.Ended ended =
                 credentials.exec(docker, node.container(), "registryctl", "--output", "json", "cluster", "status");
         if (LASTING_EXIT_CODES.contains(ended.exitCode())) {
-            throw new ComposeException("registryctl in the container of " + node.id() + " failed: " + ended.lastWords());
+            throw new ComposeException(
+                    "registryctl in the container of " + node.id() + " failed: " + ended.lastWords());
         }
         return ended.out().isBlank() ? Optional.empty() : Optional.of(new Status(ended.exitCode() == 0, ended.out()));
     }

@@ -62,7 +62,8 @@ public final class LocalCluster {
             } else if (!existing.get().equals(wanted)) {
                 new LocalCluster(folder, existing.get(), clock)
                         .requireStopped(
-                                "to change TLS or --all-apis, or to enable access control, run 'cluster down' first: the" + " data is kept");
+                                "to change TLS or --all-apis, or to enable access control, run 'cluster down' first: the"
+                                        + " data is kept");
                 folder.create(wanted);
             }
             return new LocalCluster(folder, wanted, clock);

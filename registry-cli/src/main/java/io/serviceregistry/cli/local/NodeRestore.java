@@ -86,7 +86,8 @@ public final class NodeRestore {
             String error = lastLine(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
             int exitCode = process.waitFor();
             String words = exitCode == 0 || error.isEmpty() ? last : error;
-            return new Ended(exitCode, words.isEmpty() ? "the node printed no output (exit code " + exitCode + ')' : words);
+            return new Ended(
+                    exitCode, words.isEmpty() ? "the node printed no output (exit code " + exitCode + ')' : words);
         } catch (IOException e) {
             throw new LocalClusterException("the node cannot be run: " + e.getMessage());
         } catch (InterruptedException e) {

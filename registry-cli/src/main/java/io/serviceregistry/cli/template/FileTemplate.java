@@ -137,9 +137,8 @@ public final class FileTemplate {
         @Override
         public void visitVariable(String name) {
             if (name.equals("tags") || name.equals(ServiceValues.INSTANCES) || name.startsWith("endpoint.")) {
-                throw wrong(
-                        "'" + name
-                                + "' is not a scalar (expected: a section, such as {{#tags}}{{.}}{{/tags}} or" + " {{#endpoint.admin}}{{port}}{{/endpoint.admin}})");
+                throw wrong("'" + name + "' is not a scalar (expected: a section, such as {{#tags}}{{.}}{{/tags}} or"
+                        + " {{#endpoint.admin}}{{port}}{{/endpoint.admin}})");
             }
             note(name);
         }

@@ -52,8 +52,8 @@ class TemplateClusterTest {
                     "--quiet-period=10ms",
                     "--reload=cd '" + folder + "' && grep -q p2 out && cp out loaded")) {
                 await().atMost(PATIENCE)
-                        .untilAsserted(
-                                () -> assertThat(template.printed().err()).contains("exited with code 1; trying again"));
+                        .untilAsserted(() ->
+                                assertThat(template.printed().err()).contains("exited with code 1; trying again"));
                 register(client, "p2");
                 await().atMost(PATIENCE)
                         .untilAsserted(

@@ -131,8 +131,7 @@ class RollingDeploymentClusterTest {
         HttpServer instance = HttpServer.create(new InetSocketAddress(host, servicePort), 0);
         instance.createContext("/", exchange -> {
             try (exchange) {
-                exchange.getResponseHeaders()
-                        .set("Connection", "close"); // with keep-alive, a delayed ACK costs 40 ms
+                exchange.getResponseHeaders().set("Connection", "close"); // with keep-alive, a delayed ACK costs 40 ms
                 exchange.sendResponseHeaders(200, host.length());
                 exchange.getResponseBody().write(host.getBytes(StandardCharsets.UTF_8));
             }

@@ -113,7 +113,10 @@ public final class AgentApi implements AutoCloseable {
             if (++connections > MAX_CONNECTIONS) {
                 send(
                         context,
-                        Answer.error(503, "TOO_MANY_CONNECTIONS", "the agent accepts at most " + MAX_CONNECTIONS + " connections"),
+                        Answer.error(
+                                503,
+                                "TOO_MANY_CONNECTIONS",
+                                "the agent accepts at most " + MAX_CONNECTIONS + " connections"),
                         false);
             }
         }

@@ -110,7 +110,10 @@ final class ApiRoutes {
             case DEFINED_ELSEWHERE ->
                 Answer.error(409, "DEFINED_ELSEWHERE", "a file or a container defines " + subject);
             case FULL ->
-                Answer.error(429, "TOO_MANY_INSTANCES", "an agent manages at most " + DefinitionReader.MAX_INSTANCES + " instances");
+                Answer.error(
+                        429,
+                        "TOO_MANY_INSTANCES",
+                        "an agent manages at most " + DefinitionReader.MAX_INSTANCES + " instances");
             case ENDING -> Answer.error(503, "UNAVAILABLE", "the agent is shutting down");
         };
     }

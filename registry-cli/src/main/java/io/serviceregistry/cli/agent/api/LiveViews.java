@@ -126,7 +126,8 @@ final class LiveViews {
             }
             ServiceSnapshot known = view.current();
             if (known.source() == ServiceSnapshot.Source.NONE) {
-                return Answer.error(503, "UNAVAILABLE", "the agent has not yet received this service from the registry");
+                return Answer.error(
+                        503, "UNAVAILABLE", "the agent has not yet received this service from the registry");
             }
             ObjectNode json = JsonNodeFactory.instance
                     .objectNode()
@@ -140,8 +141,7 @@ final class LiveViews {
         }
 
         /** Returns the healthy instances as JSON. Each snapshot is encoded only once, one instance at a time. */
-        @SuppressWarnings(
-                "ReferenceEquality") // snapshots are immutable, and equals() costs as much as encoding
+        @SuppressWarnings("ReferenceEquality") // snapshots are immutable, and equals() costs as much as encoding
         private byte[] instancesOf(ServiceSnapshot snapshot) {
             if (snapshot != encodedSnapshot) {
                 encoded = snapshot.healthy().stream()

@@ -103,8 +103,7 @@ public final class DefinitionReader {
     /** Returns the error for a duplicate definition of an instance. */
     public static DefinitionException twice(Definition first, Definition second) {
         return new DefinitionException(
-                second.place(),
-                second.key() + " is already defined by " + first.place() + " (expected: a unique id)");
+                second.place(), second.key() + " is already defined by " + first.place() + " (expected: a unique id)");
     }
 
     private static Definition read(Value entry, @Nullable InstanceKey key, @Nullable Path folder) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.cli.agent.definition.CheckDefinition;
 import io.serviceregistry.cli.agent.definition.Definitions;
 import io.serviceregistry.node.testkit.Fuzz;
 import io.serviceregistry.node.testkit.Fuzz.NoRefusal;
@@ -33,7 +34,8 @@ class ContainerLabelsFuzzTest {
                     .values()
                     .forEach(instance -> assertThat(instance.checks())
                             .hasSizeLessThan(2)
-                            .extracting("question.target.host")
+                            .extracting(CheckDefinition::question)
+                            .extracting("target.host")
                             .isSubsetOf("127.0.0.1"));
         });
     }

@@ -70,8 +70,8 @@ class ContainerLabelsTest {
         ((ObjectNode) list.get(0)).put("Status", status);
 
         assertThat(only(list).checks()).extracting(CheckDefinition::name).containsExactly("tcp", "docker");
-        assertThat(only(list).checks().get(1))
-                .extracting("question.result.health")
+        assertThat(only(list).checks().get(1).question())
+                .extracting("result.health")
                 .isEqualTo(health);
     }
 
