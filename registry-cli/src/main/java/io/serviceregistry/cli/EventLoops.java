@@ -22,7 +22,7 @@ final class EventLoops {
         try {
             shared().shutdownGracefully(0, 0, TimeUnit.MILLISECONDS).awaitUninterruptibly(WAIT_MILLIS);
         } catch (ReflectiveOperationException e) {
-            // Another version of gRPC: the exit only takes longer. EventLoopsTest notices it.
+            // An incompatible gRPC version only makes the exit slower. A unit test detects that case.
         }
     }
 
@@ -30,7 +30,7 @@ final class EventLoops {
         return thread.getName().matches("grpc-.*-worker-ELG-.*");
     }
 
-    /** Returns gRPC's event loops, and holds a reference to them. */
+    /** Returns gRPC's shared event loop group, and acquires a reference to it. */
     static EventLoopGroup shared() throws ReflectiveOperationException {
         Field field = Class.forName("io.grpc.netty.Utils").getField("DEFAULT_WORKER_EVENT_LOOP_GROUP");
         field.setAccessible(true);

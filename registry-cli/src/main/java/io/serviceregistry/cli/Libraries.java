@@ -8,7 +8,10 @@ import java.util.logging.Logger;
 
 /** Configures the libraries for a small process that starts often. The user's own system properties take precedence. */
 final class Libraries {
-    /** Commands report gRPC's failures themselves, in one line. A field, because an unreferenced logger loses its level. */
+    /**
+     * gRPC's logger, which is turned off because commands report failures themselves. A field, because a logger that is garbage-collected
+     * loses its level.
+     */
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 
     private static final Map<String, String> PROPERTIES = Map.of(
@@ -24,7 +27,7 @@ final class Libraries {
 
     private Libraries() {}
 
-    /** Must run before the first use of picocli, Netty or SLF4J. */
+    /** Applies the library settings. Must run before the first use of picocli, Netty or SLF4J. */
     static void configure() {
         GRPC.setLevel(Level.OFF);
         PROPERTIES.forEach(System.getProperties()::putIfAbsent);
@@ -32,7 +35,7 @@ final class Libraries {
         if (System.getProperty("logback.configurationFile") == null) {
             System.getProperties().putIfAbsent("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
             System.getProperties().putIfAbsent("slf4j.internal.verbosity", "WARN");
-            // Netty would take that provider for a missing one, and log to standard error.
+            // Otherwise Netty would treat the no-op provider as a missing SLF4J, and log to standard error.
             InternalLoggerFactory.setDefaultFactory(Slf4JLoggerFactory.INSTANCE);
         }
     }

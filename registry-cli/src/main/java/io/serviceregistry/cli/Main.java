@@ -12,16 +12,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program. {@code bin/registryctl} tells it by system properties what a JVM cannot find out: what was installed with it,
- * how the user called it, and whether a person looks.
+ * The entry point of {@code registryctl}. The launcher {@code bin/registryctl} passes system properties for facts that the JVM cannot
+ * detect: the installation paths, the program name as typed, and whether the output is a terminal.
  */
 public final class Main {
     private Main() {}
 
-    /** Runs one command and exits as it ended. */
+    /** Runs one command and exits with its exit code. */
     public static void main(String[] args) {
         int exitCode = run(args);
-        // Every other command has closed its client. An agent that exits for a restart leaves it open.
+        // The agent needs the event loops: if it exits for a restart, its client stays open. All other commands have
+        // closed theirs.
         if (!List.of(args).contains("agent")) {
             EventLoops.stop();
         }
@@ -45,7 +46,7 @@ public final class Main {
         return RegistryCtl.commandLine(surroundings, args).execute(args);
     }
 
-    /** As the user has it: the script gives Java another locale where the user's has no UTF-8. */
+    /** Returns the user's environment. Restores {@code LC_ALL}, which the launcher overrides if the user's locale is not UTF-8. */
     private static Map<String, String> environment() {
         Map<String, String> environment = new HashMap<>(System.getenv());
         String locale = System.getProperty("registryctl.lc-all");

@@ -5,7 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Loads the classes that common commands need, for {@code bin/class-archive}. It writes only to the working directory. */
+/**
+ * Runs common commands so that {@code bin/class-archive} can record their classes in a class data sharing (CDS) archive. Writes only to the
+ * working directory.
+ */
 final class Rehearsal {
     private static final List<String> COMMANDS = List.of(
             "discover a",

@@ -1,8 +1,8 @@
 /**
- * {@code registryctl}: the registry's commands for operators and scripts, and a local cluster to try it with.
+ * {@code registryctl}, the command-line client for operators and scripts, which can also run a local cluster.
  *
- * <p>{@link io.serviceregistry.cli.Main} is the program. A command takes its options, makes one call through the public
- * client library, and prints one answer; what goes wrong becomes one line and an exit code in one place.
+ * <p>{@link io.serviceregistry.cli.Main} is the entry point. A command parses its options, calls the registry through the public client
+ * library, and prints the result. Failures are converted to a one-line message and an exit code in one place.
  */
 @NullMarked
 package io.serviceregistry.cli;

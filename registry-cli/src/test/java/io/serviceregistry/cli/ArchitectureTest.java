@@ -10,14 +10,14 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.serviceregistry.cli.output.Terminal;
 import java.time.Instant;
 
-/** Who may import whom in registryctl. */
+/** Enforces the dependency and naming rules of registryctl. */
 @AnalyzeClasses(packages = "io.serviceregistry.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
     @ArchTest
     static final ArchRule onlyTheClientLibraryTalksToNodes = noClasses()
             .that()
-            .doNotBelongToAnyOf(StubNode.class, EventLoops.class) // they serve the start and the exit, and call no node
+            .doNotBelongToAnyOf(StubNode.class, EventLoops.class) // used only for startup and exit, and call no node
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.serviceregistry.proto..", "io.serviceregistry.client.internal..")

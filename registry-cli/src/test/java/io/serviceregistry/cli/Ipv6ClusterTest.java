@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes, client, commands and pages need no other addresses than those of IPv6. */
+/** Tests that the nodes, the client, registryctl and the web UI work with IPv6 addresses only. */
 class Ipv6ClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final LeasePolicy OUTLASTS_THE_TEST = LeasePolicy.ofTtl(Duration.ofHours(1));
@@ -52,11 +52,11 @@ class Ipv6ClusterTest {
                         .startAndAwait();
                 RegistryClient client = RegistryClient.builder()
                         .addresses(nodes.addresses())
-                        .callDeadline(PATIENCE) // the nodes listen before one of them leads
+                        .callDeadline(PATIENCE) // the nodes listen before a leader is elected
                         .build()) {
             client.register(
                     InstanceSpec.of("payments", "p1", "http://[::1]:8001").withLease(OUTLASTS_THE_TEST));
-            for (String node : nodes.addresses()) { // the followers reach the leader
+            for (String node : nodes.addresses()) { // verifies that followers can reach the leader
                 assertThat(registryctl(node, "discover", "payments", "--timeout=120s"))
                         .contains("p1", "http://[::1]:8001");
             }
@@ -75,7 +75,7 @@ class Ipv6ClusterTest {
         }
     }
 
-    /** As a page makes them. */
+    /** Returns the links to the members' web UIs, built in the same way as in the web UI. */
     private List<String> linksToMembers(String home) throws Exception {
         return HTTP_ADDRESS
                 .matcher(get(home + "/v1/members").body())

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The runbook for a lost majority, on node processes that require TLS and permissions. */
+/** Runs the runbook for quorum loss against node processes that enforce TLS and access control. */
 @LongForm
 class LostMajorityClusterTest {
     @Test
@@ -37,7 +37,7 @@ class LostMajorityClusterTest {
             assertThat(done(ctl, "r discover payments --token-file pay.token").out())
                     .contains("p1", "p2");
 
-            // Returns once n2 is healthy, for which it must learn the new cluster id.
+            // The command returns once n2 is healthy, which requires n2 to learn the new cluster id.
             done(ctl, "r cluster kill n2; rm -r office/.local-cluster/n2/data; r cluster start n2");
         }
     }

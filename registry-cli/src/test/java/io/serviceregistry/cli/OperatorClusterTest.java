@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator does with a local cluster once it is there. */
+/** Tests the operator commands on a running local cluster: pause, rolling restart, move, backup and restore. */
 @LongForm
 class OperatorClusterTest {
 
@@ -42,7 +42,7 @@ class OperatorClusterTest {
                         .exitCode())
                 .isZero();
 
-        // A paused node is seen as paused, and is healthy again after the pause.
+        // A paused node is reported as paused, and can be resumed.
         assertThat(ctl.run("cluster", "pause", leader).exitCode()).isZero();
         assertThat(ctl.run("cluster", "status", "-o", "json")
                         .member(leader)
@@ -51,7 +51,7 @@ class OperatorClusterTest {
                 .isEqualTo("paused");
         assertThat(ctl.run("cluster", "resume", leader).exitCode()).isZero();
 
-        // Every node gets a new process, and the registry is there all the time.
+        // A rolling restart replaces every node's process and keeps the registrations.
         List<Long> before = List.of(pid("n1"), pid("n2"), pid("n3"));
         Run rolled = ctl.run("cluster", "rolling-restart", "-o", "json");
         assertThat(rolled.exitCode()).as(rolled.toString()).isZero();
@@ -60,7 +60,7 @@ class OperatorClusterTest {
         assertThat(List.of(pid("n1"), pid("n2"), pid("n3"))).doesNotContainAnyElementsOf(before);
         assertThat(found("payments")).containsExactly("p1");
 
-        // What was registered outlives a stop of the whole cluster, and a start of all nodes at other addresses.
+        // Registrations survive a full shutdown and a restart of all nodes on different ports.
         assertThat(ctl.run("cluster", "down").exitCode()).isZero();
         assertThat(ctl.run("services").exitCode()).isEqualTo(4);
         Run moved = ctl.run("cluster", "move", "--port-offset", Integer.toString(PortOffsets.take()), "-o", "json");
@@ -69,7 +69,7 @@ class OperatorClusterTest {
                 .allMatch(member -> member.get("healthy").asBoolean());
         assertThat(found("payments")).containsExactly("p1");
 
-        // A backup is the beginning of another cluster, where there is none.
+        // A backup can be restored as a new cluster, but only into a directory without data.
         String backup = temporary.resolve("backup").toString();
         Run saved = ctl.run("backup", "save", backup, "-o", "json");
         assertThat(saved.exitCode()).as(saved.toString()).isZero();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's first commands, as a user types them: the script, real nodes, real signals. */
+/** End-to-end test of the README's first commands, using the launcher script, real node processes and real signals. */
 class RegistryctlClusterTest {
 
     @TempDir
@@ -75,14 +75,14 @@ class RegistryctlClusterTest {
 
     @Test
     void aClusterSurvivesTheLossOfItsLeaderAndForgetsNothing() throws Exception {
-        // A cluster has come up, and said so.
+        // The output of cluster up lists the leader and all members.
         String leader = up.json().get("leader").asText();
         assertThat(up.json().get("members")).hasSize(3);
 
-        // Up again changes nothing.
+        // Running cluster up again is a no-op.
         assertThat(ctl.run("cluster", "up").exitCode()).isZero();
 
-        // An instance without heartbeats is registered and found.
+        // An instance without a TTL can be registered and discovered.
         Run registered = ctl.run(
                 "register",
                 "payments",
@@ -99,7 +99,7 @@ class RegistryctlClusterTest {
         assertThat(registered.exitCode()).as(registered.toString()).isZero();
         assertThat(found("payments")).containsExactly("p1");
 
-        // A selector chooses among what is there, for a watch too; one that breaks a rule is a wrong command line.
+        // A selector filters both discover and watch. An invalid selector is a usage error.
         assertThat(run("discover", "payments", "-l", "version=3", "-o", "json")
                         .json()
                         .get("empty_reason")
@@ -112,7 +112,7 @@ class RegistryctlClusterTest {
         assertThat(run("watch", "payments", "--selector", "version in").exitCode())
                 .isEqualTo(2);
 
-        // A zone that nobody is in spills over, and a limit is kept.
+        // An empty preferred zone falls back to all zones, and the limit is applied.
         Run zoned = run("discover", "payments", "--zone", "a", "--min-in-zone", "1", "--limit", "1", "-o", "json");
         assertThat(zoned.json().get("spilled_over").asBoolean())
                 .as(zoned.toString())
@@ -120,7 +120,7 @@ class RegistryctlClusterTest {
         assertThat(zoned.json().get("matching").asInt()).isEqualTo(1);
         assertThat(zoned.json().get("next_page_token").isNull()).isTrue();
 
-        // The leader is killed: another one answers, the instance is still there, and the status says who is missing.
+        // After the leader is killed, another node serves the instance, and the status shows the stopped node.
         assertThat(ctl.run("cluster", "kill", "leader", "-o", "json")
                         .json()
                         .get("node")
@@ -131,7 +131,7 @@ class RegistryctlClusterTest {
         assertThat(degraded.exitCode()).as(degraded.toString()).isEqualTo(1);
         assertThat(degraded.member(leader).get("role").asText()).isEqualTo("stopped");
 
-        // It comes back and catches up: equal digests everywhere.
+        // The restarted node catches up, and all state digests match.
         assertThat(ctl.run("cluster", "start", leader).exitCode()).isZero();
         Run healed = ctl.run("cluster", "status", "-o", "json");
         assertThat(healed.exitCode()).as(healed.toString()).isZero();
@@ -140,7 +140,7 @@ class RegistryctlClusterTest {
                 .allMatch(digest ->
                         digest.equals(healed.member(leader).get("digest").asText()));
 
-        // One that crashes by itself is started again, and the status says so.
+        // The supervisor restarts a crashed node, and the status reports the restart.
         ProcessHandle crashed = ctl.process(leader);
         crashed.destroyForcibly();
         await().atMost(Duration.ofMinutes(2))
@@ -152,7 +152,7 @@ class RegistryctlClusterTest {
             assertThat(recovered.member(leader).get("restarts").asInt()).isEqualTo(1);
         });
 
-        // A command runs while it is registered, in the locale of its caller, and its exit code is ours.
+        // A child command runs while its instance is registered, inherits the user's locale, and sets the exit code.
         Run kept = ctl.bash("""
             "$ctl" register payments --id p2 --keep-alive -- \
                 sh -c "echo \\"the command has \\$LC_ALL\\"; $ctl instance payments p2; exit 7"
@@ -161,7 +161,7 @@ class RegistryctlClusterTest {
         assertThat(kept.out()).contains("the command has C\n", "default/payments/p2");
         assertThat(run("instance", "payments", "p2").exitCode()).isEqualTo(3);
 
-        // A lease that was replaced fences its former holder.
+        // A client whose lease was replaced by a newer registration is fenced.
         long lease = registered.json().get("lease_id").asLong();
         assertThat(run("register", "payments", "--id", "p1", "--ttl", "none").exitCode())
                 .isZero();
@@ -188,7 +188,7 @@ class RegistryctlClusterTest {
         return run.json().get("instances").findValuesAsText("instance_id");
     }
 
-    /** The same program in this JVM, for what the script and its process have no part in. */
+    /** Runs registryctl in this JVM, for checks that do not depend on the launcher script or a separate process. */
     private static Run run(String... args) {
         RecordingTerminal terminal = new RecordingTerminal();
         String addresses = String.join(",", up.json().get("members").findValuesAsText("grpc"));

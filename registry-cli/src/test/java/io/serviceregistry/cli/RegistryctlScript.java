@@ -13,9 +13,9 @@ import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 
 /**
- * {@code bin/registryctl} as cron and containers run it: without a locale that knows UTF-8. Its checkout is in a folder with an umlaut, so
- * that the data directories of its nodes have one too. The umlauts are in scripts of the shell, because the JVM of a test may have no
- * better locale; it finds that folder by another name.
+ * Runs {@code bin/registryctl} without a UTF-8 locale, as cron and containers do. The checkout path contains an umlaut, so the nodes' data
+ * directories do too. The test JVM may lack a UTF-8 locale as well, so the umlauts appear only in shell scripts, and Java code reaches the
+ * directory through an ASCII symlink.
  */
 final class RegistryctlScript implements AutoCloseable {
     static final int PORT_OFFSET = PortOffsets.take();
@@ -24,7 +24,7 @@ final class RegistryctlScript implements AutoCloseable {
 
     private final Path folder;
 
-    /** A checkout with what this one has built, below a folder. */
+    /** Creates a checkout in the given directory that links to the build output of the real checkout. */
     RegistryctlScript(Path folder) throws IOException, InterruptedException {
         this.folder = folder;
         Run made = bash("""
@@ -40,7 +40,7 @@ final class RegistryctlScript implements AutoCloseable {
         }
     }
 
-    /** Runs a command. */
+    /** Runs registryctl with the given arguments. */
     Run run(String... args) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(
                 List.of(folder.resolve("office/registry-cli/bin/registryctl").toString()));
@@ -48,12 +48,12 @@ final class RegistryctlScript implements AutoCloseable {
         return start(command);
     }
 
-    /** Runs a script that knows the program as {@code $ctl} and a small u with two dots as {@code $ue}. */
+    /** Runs a bash script in which {@code $ctl} is the path of registryctl and {@code $ue} is a lowercase u with an umlaut. */
     Run bash(String script) throws IOException, InterruptedException {
         return start(List.of("bash", "-euc", BEGIN + "ctl=office/registry-cli/bin/registryctl\n" + script));
     }
 
-    /** The process that a node of the local cluster is. */
+    /** Returns the process of a node of the local cluster. */
     ProcessHandle process(String node) throws IOException {
         Properties file = new Properties();
         file.load(new StringReader(Files.readString(
@@ -61,7 +61,7 @@ final class RegistryctlScript implements AutoCloseable {
         return ProcessHandle.of(Long.parseLong(file.getProperty("pid"))).orElseThrow();
     }
 
-    /** Ends the local cluster, and deletes everything. */
+    /** Stops the local cluster and deletes the checkout. */
     @Override
     public void close() throws IOException, InterruptedException {
         Run ended = bash("\"$ctl\" cluster down --delete-data; rm -r \"B${ue}ro\" office");
@@ -95,9 +95,9 @@ final class RegistryctlScript implements AutoCloseable {
                 Files.readString(err).strip());
     }
 
-    /** What became of a command. */
+    /** The exit code and output of a finished command. */
     record Run(String command, int exitCode, String out, String err) {
-        /** What the status of a local cluster says of a node. */
+        /** Returns the entry of a member in the JSON output of {@code cluster status}. */
         JsonNode member(String id) {
             for (JsonNode member : json().get("members")) {
                 if (member.get("id").asText().equals(id)) {

@@ -8,7 +8,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.concurrent.TimeUnit;
 
-/** How tests behave; the same rules hold for the tests of every module. */
+/** Enforces that tests do not sleep. The same rule applies in every module. */
 @AnalyzeClasses(packages = "io.serviceregistry.cli", importOptions = ImportOption.OnlyIncludeTests.class)
 class TestStyleTest {
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A local cluster that requires TLS and rights, as a newcomer starts and uses it. */
+/** Tests that a local cluster started with {@code --secure} is usable without further setup. */
 @LongForm
 class TlsClusterTest {
     @Test

@@ -13,10 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Whether callers need rights. */
+/** The {@code access} commands, which turn the enforcement of access control on and off. */
 @Command(name = "access", description = "Close the registry to callers without rights, or open it.")
 final class AccessCommand extends CommandGroup {
-    /** Looks before closing. */
+    /** Lists the recent callers that would be rejected if access control were enforced. */
     @Command(
             name = "check",
             description = {
@@ -43,7 +43,7 @@ final class AccessCommand extends CommandGroup {
         }
     }
 
-    /** Closes it. */
+    /** Enforces access control (access mode {@code closed}). */
     @Command(name = "close", description = "Ask all callers for rights from now on, unless 'access check' fails.")
     static final class Close implements Callable<Integer> {
         private final Session session;
@@ -76,7 +76,7 @@ final class AccessCommand extends CommandGroup {
         }
     }
 
-    /** Opens it. */
+    /** Stops enforcing access control (access mode {@code open}). */
     @Command(
             name = "open",
             description = "Let everybody do everything but manage rights. No node may have auth.mode: closed.")

@@ -9,7 +9,7 @@ import io.serviceregistry.cli.outcome.ExitCode;
 import java.util.List;
 import java.util.Optional;
 
-/** Which nodes to talk to: those of the option, else of the environment, else of the local cluster. */
+/** Selects the nodes to connect to: from {@code --address}, otherwise from {@code REGISTRY_ADDRESSES}, otherwise the local cluster. */
 final class Addresses {
     private static final String VARIABLE = "REGISTRY_ADDRESSES";
 
@@ -21,7 +21,7 @@ final class Addresses {
         this.session = session;
     }
 
-    /** Of a local cluster the nodes that run: no attempt is spent on one that cannot answer. */
+    /** Returns the addresses for a single call. Stopped nodes of a local cluster are omitted, so no attempt is wasted on them. */
     List<String> forOneCall() {
         return findNamed().orElseGet(() -> {
             LocalCluster cluster = localCluster();
@@ -40,7 +40,7 @@ final class Addresses {
         });
     }
 
-    /** Of a local cluster all nodes: one that is down now may be the last one up later. */
+    /** Returns the addresses for a long-lived client. Stopped nodes of a local cluster are included, because they may come back. */
     List<String> forLong() {
         return findNamed().orElseGet(() -> {
             ClusterPlan plan = localCluster().plan();
@@ -48,7 +48,7 @@ final class Addresses {
         });
     }
 
-    /** Those that the user named. */
+    /** Returns the addresses from {@code --address} or {@code REGISTRY_ADDRESSES}, or empty if neither is set. */
     Optional<List<String>> findNamed() {
         List<String> option = session.options().addresses();
         return Optional.of(option)

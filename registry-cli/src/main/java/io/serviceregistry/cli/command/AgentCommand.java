@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The options of the agent. Every command loads this class, so the work is in {@link AgentRun}. */
+/** The options of the {@code agent} command. The logic is in {@link AgentRun}, because every command loads this class. */
 @Command(
         name = "agent",
         description = {

@@ -31,14 +31,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Puts an agent together, and gives it its threads and its end. */
+/** Runs the {@code agent} command: assembles the agent, starts its threads, and shuts it down on a signal. */
 final class AgentRun {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final long LOOK_MILLIS = 1_000;
     private static final Duration MAX_DRAIN = Duration.ofHours(1);
-    /** Beyond draining: for the registry to confirm it, and to deregister. */
+    /** Time allowed for shutdown in addition to the drain period, to confirm the drain and deregister the instances. */
     private static final Duration END_LIMIT = Duration.ofSeconds(15);
-    /** For the last renewal before a restart. Short, because the leases run down meanwhile if it fails. */
+    /** Timeout of the last lease renewal before a restart. Short, because the leases keep running out while a renewal fails. */
     private static final Duration FLUSH_LIMIT = Duration.ofSeconds(3);
 
     private final Session session;
@@ -51,7 +51,7 @@ final class AgentRun {
         this.options = options;
     }
 
-    /** The exit code. */
+    /** Runs the agent until it stops, and returns the exit code. */
     int run() throws InterruptedException {
         checkOptions();
         DefinitionFiles files = options.config == null ? null : new DefinitionFiles(options.config);
@@ -61,8 +61,8 @@ final class AgentRun {
         }
         Signals.surviveHangUp(() -> say("SIGHUP changes nothing: files are read again whenever they change"));
         Signals.handle("USR1", () -> restarting = true);
-        // Before the first lookup. Java would keep an address for 30 s and its lack for 10, while containers come and
-        // go.
+        // Must be set before the first DNS lookup. By default the JVM caches results for 30 s and failures for 10 s,
+        // which is too long for short-lived containers.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
         RegistryClient client = session.connectForLong();
@@ -91,11 +91,11 @@ final class AgentRun {
 
     private void serve(Agent agent, @Nullable DefinitionFiles files) throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(agent), "leave"));
-        // A thread of their own: a disk that hangs must not keep results from the registry.
+        // Definition files are read on a separate thread, so a hung disk cannot delay the reporting of check results.
         ScheduledExecutorService reader =
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("agent-files", true));
         Optional<DockerContainers> docker = Optional.ofNullable(options.dockerSocket)
-                .map(socket -> Path.of(socket.toString().replaceFirst("^unix:", ""))) // as DOCKER_HOST has it
+                .map(socket -> Path.of(socket.toString().replaceFirst("^unix:", ""))) // accepts the DOCKER_HOST format
                 .map(socket -> new DockerContainers(socket, containers -> agent.define(Source.DOCKER, containers)));
         try {
             if (files != null) {
@@ -145,7 +145,7 @@ final class AgentRun {
             if (files.look()) {
                 take(files, agent);
             }
-        } catch (RuntimeException e) { // the executor would never look again
+        } catch (RuntimeException e) { // an uncaught exception would cancel the periodic reload
             say("cannot read " + options.config + ": " + e);
         }
     }
@@ -157,7 +157,7 @@ final class AgentRun {
         say(summary(definitions));
     }
 
-    /** On a signal. The JVM ends when this returns. */
+    /** Shutdown hook that waits for the agent to stop. The JVM exits when this method returns. */
     private void leave(Agent agent) {
         if (options.keepLeases) {
             restarting = true;

@@ -24,11 +24,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Backups of the registry. */
+/** The {@code backup} commands, which save, verify and restore backups of the registry. */
 @Command(name = "backup", description = "Back the registry up, and begin a new cluster with a backup.")
 final class BackupCommand extends CommandGroup {
 
-    /** Takes one. */
+    /** Downloads a backup into a file. */
     @Command(
             name = "save",
             description = {
@@ -71,7 +71,7 @@ final class BackupCommand extends CommandGroup {
         }
     }
 
-    /** Looks whether one is whole. */
+    /** Verifies the integrity of a backup file. */
     @Command(
             name = "verify",
             description = {
@@ -98,7 +98,7 @@ final class BackupCommand extends CommandGroup {
         }
     }
 
-    /** Shows what one says of itself. */
+    /** Prints the metadata of a backup file. */
     @Command(
             name = "inspect",
             description = "Show what a backup says of itself, once it was verified. Needs no registry.")
@@ -137,7 +137,7 @@ final class BackupCommand extends CommandGroup {
         }
     }
 
-    /** Makes a data directory of one. */
+    /** Initializes the data directory of a node of a new cluster from a backup. */
     @Command(
             name = "restore",
             description = {
@@ -153,7 +153,7 @@ final class BackupCommand extends CommandGroup {
         }
     }
 
-    /** Replaces a data directory after the loss of a majority. */
+    /** Replaces a node's data with a backup after the cluster has lost its quorum. */
     @Command(
             name = "recover",
             description = {
@@ -167,7 +167,7 @@ final class BackupCommand extends CommandGroup {
         }
     }
 
-    /** Writes a backup into a node's data directory. */
+    /** Base class of the commands that write a backup into a node's data directory. */
     private abstract static class IntoDirectory implements Callable<Integer> {
         private final Session session;
         private final BiFunction<Path, Boolean, List<String>> arguments;
@@ -210,7 +210,7 @@ final class BackupCommand extends CommandGroup {
         }
     }
 
-    /** Makes one of a data directory. */
+    /** Creates a backup from the data directory of a stopped node. */
     @Command(
             name = "salvage",
             description = {

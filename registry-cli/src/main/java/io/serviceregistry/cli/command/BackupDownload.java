@@ -34,7 +34,7 @@ final class BackupDownload {
         this.progress = progress;
     }
 
-    /** Throws the failure of the last node if none delivers the backup. */
+    /** Downloads the backup into the file, trying each node in turn. Throws the last node's failure if all fail. */
     BackupSummary into(Path file, List<String> addresses) throws IOException {
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("addresses: none (expected: at least one HOST:PORT)");
@@ -74,7 +74,7 @@ final class BackupDownload {
         }
     }
 
-    /** Runs an action unless it is restarted or closed in time. */
+    /** Runs an action when a timeout elapses, unless the timer is restarted or closed first. */
     private static final class IdleTimer implements AutoCloseable {
         private final Duration timeout;
         private final Runnable action;

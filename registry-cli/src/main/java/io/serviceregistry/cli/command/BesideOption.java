@@ -2,7 +2,7 @@ package io.serviceregistry.cli.command;
 
 import picocli.CommandLine.Option;
 
-/** Whether a restored cluster may run beside the one that the backup is of. */
+/** The {@code --beside-old} option, which allows a restore while the cluster that produced the backup is still running. */
 final class BesideOption {
     @Option(
             names = "--beside-old",

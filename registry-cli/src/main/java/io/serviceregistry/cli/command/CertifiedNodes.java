@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** For whom certificates are to be made, and where. */
+/** Command-line arguments that specify the CA directory, and the nodes and hosts to issue certificates for. */
 final class CertifiedNodes {
     @Parameters(index = "0", paramLabel = "DIR", description = "The folder of the CA.")
     private Path dir = Path.of("");

@@ -19,10 +19,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Certificates for the nodes and clients of a cluster. */
+/** The {@code certs} commands, which issue TLS certificates for the nodes and clients of a cluster. */
 @Command(name = "certs", description = "Make and renew the TLS certificates of nodes and clients. Needs no registry.")
 final class CertsCommand extends CommandGroup {
-    /** Makes the CA. */
+    /** Creates a CA and the first node certificates. */
     @Command(
             name = "init",
             description = {
@@ -51,7 +51,7 @@ final class CertsCommand extends CommandGroup {
         }
     }
 
-    /** Issues for more nodes. */
+    /** Issues certificates for additional nodes. */
     @Command(name = "add", description = "Make a certificate for another node, with the CA in DIR.")
     static final class Add implements Callable<Integer> {
         private final Session session;
@@ -102,7 +102,7 @@ final class CertsCommand extends CommandGroup {
         }
     }
 
-    /** Issues for a caller. */
+    /** Issues a client certificate. */
     @Command(
             name = "client",
             description = "Make a certificate of 90 days for the caller spiffe://CLUSTER/workload/NAME.")
@@ -144,7 +144,7 @@ final class CertsCommand extends CommandGroup {
         }
     }
 
-    /** Issues anew. */
+    /** Reissues all node and client certificates with new keys. */
     @Command(
             name = "renew",
             description = "Give the nodes and clients in DIR new keys and certificates of the same names, for 90 days.")
@@ -171,7 +171,8 @@ final class CertsCommand extends CommandGroup {
                     .map(id -> folder.read(id).names())
                     .map(names -> clusterId == null ? names : names.inCluster(clusterId))
                     .toList();
-            List<Workload> clients = folder.clients(); // they keep their names, which the grants of a backup have
+            // Client identities do not change, because the grants in a backup refer to them.
+            List<Workload> clients = folder.clients();
             if (nodes.isEmpty() && clients.isEmpty()) {
                 throw new CliException(
                         ExitCode.NOT_FOUND, "NO_FILE", dir + " has no node's folder: make one with 'certs add'");

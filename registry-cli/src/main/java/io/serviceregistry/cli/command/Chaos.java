@@ -25,7 +25,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Attacks a cluster in containers while it is used, and judges it. */
+/** The {@code chaos} command, which injects faults into a Docker Compose cluster under load and checks its guarantees. */
 @Command(
         name = "chaos",
         description = {
@@ -87,7 +87,7 @@ final class Chaos implements Callable<Integer> {
                         this::connect,
                         session.clock(),
                         session.terminal()::notice)) {
-            // At an interrupt too no node stays as it is.
+            // Undo the injected faults even if the command is interrupted.
             Thread atInterrupt = new Thread(run::close, "interrupt");
             Runtime.getRuntime().addShutdownHook(atInterrupt);
             ChaosReport report = run.run();
@@ -97,7 +97,7 @@ final class Chaos implements Callable<Integer> {
         }
     }
 
-    /** The nodes, and where each is reached from here: at the port that is published for clients. */
+    /** Returns each node with its address as seen from this machine, which is the published gRPC port. */
     private Map<ComposeNode, String> addresses(ComposeProject compose) {
         List<ComposeNode> nodes = ProjectOptions.nodes(compose);
         ComposeStatus status = ComposeStatus.of(session, compose, nodes.get(0))
@@ -110,7 +110,7 @@ final class Chaos implements Callable<Integer> {
         return addresses;
     }
 
-    /** At these addresses and no others: the names that nodes have among themselves are none here. */
+    /** Creates a client that uses only the given addresses, because the nodes' advertised names do not resolve outside the containers. */
     private RegistryClient connect(List<String> addresses) {
         RegistryClient.Builder client =
                 RegistryClient.builder().name("chaos").addresses(addresses).learnMembers(false);

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code NAME=passing|warning|critical[:OUTPUT]}. */
+/** Parses a health check result of the form {@code NAME=passing|warning|critical[:OUTPUT]}. */
 final class CheckConverter implements ITypeConverter<Check> {
     private static final Pattern CHECK = Pattern.compile("([^=]+)=(passing|warning|critical)(?::(.*))?");
 

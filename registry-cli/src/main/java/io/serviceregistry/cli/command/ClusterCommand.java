@@ -2,7 +2,7 @@ package io.serviceregistry.cli.command;
 
 import picocli.CommandLine.Command;
 
-/** The local cluster. */
+/** The {@code cluster} commands, which run, inspect and disrupt a cluster of node processes on this machine. */
 @Command(
         name = "cluster",
         description = "Run a cluster of real node processes on this machine, look at it, and hurt it.")

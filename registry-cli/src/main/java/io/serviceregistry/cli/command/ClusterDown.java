@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Stops the local cluster. */
+/** The {@code cluster down} command, which stops all nodes of the local cluster. */
 @Command(
         name = "down",
         description = {

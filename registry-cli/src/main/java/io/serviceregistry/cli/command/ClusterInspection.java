@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** The way to the nodes of one cluster for as long as a command looks at them. */
+/** Queries the status of every node of a cluster. Owns the client and the threads for these queries until it is closed. */
 final class ClusterInspection implements AutoCloseable {
     private final RegistryClient client;
     private final ExecutorService executor;
@@ -38,7 +38,7 @@ final class ClusterInspection implements AutoCloseable {
     private ClusterInspection(
             Session session, List<String> addresses, Credentials credentials, Supplier<List<Seat>> seats) {
         Duration limit =
-                session.options().timeout(); // on a busy machine even what a node knows takes it seconds to say
+                session.options().timeout(); // on a busy machine even a status request can take seconds
         this.client = session.connectToEach(addresses, credentials);
         this.executor = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "probe");
@@ -49,7 +49,7 @@ final class ClusterInspection implements AutoCloseable {
         this.seats = seats;
     }
 
-    /** Of the local cluster, whose processes are looked at anew at every look. */
+    /** Returns an inspector of the local cluster, which also rechecks the state of the node processes on every poll. */
     static ClusterInspection of(Session session, LocalCluster cluster) {
         Supplier<List<Seat>> seats = () -> cluster.processes().stream()
                 .map(process -> new Seat(
@@ -64,7 +64,7 @@ final class ClusterInspection implements AutoCloseable {
         return new ClusterInspection(session, addresses, session.trust().of(cluster), seats);
     }
 
-    /** Of any cluster: its members are those that one of these nodes names. */
+    /** Returns an inspector of any cluster. The member list is fetched from one of the given nodes. */
     static ClusterInspection of(Session session, List<String> addresses) {
         try (RegistryClient client = session.connect(addresses)) {
             List<Seat> seats = client.listMembers().members().stream()
@@ -74,7 +74,7 @@ final class ClusterInspection implements AutoCloseable {
         }
     }
 
-    /** Of nodes that are reached at these addresses, by their ids, whatever they call themselves. */
+    /** Returns an inspector that uses the given address for each node id, instead of the address that the node advertises. */
     static ClusterInspection of(Session session, Map<String, String> addresses) {
         List<Seat> seats = new ArrayList<>();
         addresses.forEach((id, address) -> seats.add(new Seat(id, address, null, "", null, null)));
@@ -95,7 +95,7 @@ final class ClusterInspection implements AutoCloseable {
         return check.compare(seats.get());
     }
 
-    /** Why nodes that listen were unreachable at the last look, where TLS may be the reason. */
+    /** Returns the TLS errors of nodes that accepted a connection but were unreachable in the last poll. */
     List<String> handshakeFailures() {
         return List.copyOf(handshakeFailures.values());
     }
@@ -110,7 +110,7 @@ final class ClusterInspection implements AutoCloseable {
         return address -> {
             handshakeFailures.remove(address);
             if (!isListening(address, limit)) {
-                return Optional.empty(); // at once, where the client would go on trying
+                return Optional.empty(); // fail fast; the client would keep retrying
             }
             try {
                 return Optional.of(client.status(address));
@@ -131,7 +131,7 @@ final class ClusterInspection implements AutoCloseable {
         String host = address.substring(0, colon).replaceAll("[\\[\\]]", "");
         try (Socket socket = new Socket()) {
             int port = Integer.parseInt(address.substring(colon + 1));
-            // Zero would be no limit at all.
+            // A timeout of zero would mean no timeout.
             socket.connect(new InetSocketAddress(host, port), (int)
                     Math.max(1, Math.min(limit.toMillis(), Integer.MAX_VALUE)));
             return true;

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Gives every node of the local cluster other addresses, all at once. */
+/** The {@code cluster move} command, which restarts all nodes of the local cluster on different ports. */
 @Command(
         name = "move",
         description = {

@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** What can be done to one node of the local cluster: four commands of one shape. */
+/** Base class of the commands that kill, pause, resume or start one node of the local cluster. */
 abstract sealed class ClusterNodeCommand implements Callable<Integer> {
     private final Session session;
 
@@ -22,7 +22,7 @@ abstract sealed class ClusterNodeCommand implements Callable<Integer> {
         this.session = session;
     }
 
-    /** Does it, and says what the node is now. */
+    /** Performs the action on the node, and returns the message to print. */
     abstract String act(Session session, LocalCluster cluster, LocalNode node);
 
     @Override
@@ -37,7 +37,7 @@ abstract sealed class ClusterNodeCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** A crash after which nobody starts it again. */
+    /** Simulates a crash. The supervisor does not restart the node. */
     @Command(
             name = "kill",
             description = "Kill a node with SIGKILL, as a crash would; it stays stopped until it is started.")
@@ -52,7 +52,7 @@ abstract sealed class ClusterNodeCommand implements Callable<Integer> {
         }
     }
 
-    /** A long pause. */
+    /** Suspends the node's process to simulate a long pause. */
     @Command(name = "pause", description = "Pause a node with SIGSTOP: alive, silent, and unaware of it.")
     static final class Pause extends ClusterNodeCommand {
         Pause(Session session) {
@@ -66,7 +66,7 @@ abstract sealed class ClusterNodeCommand implements Callable<Integer> {
         }
     }
 
-    /** The end of a pause. */
+    /** Resumes a paused node. */
     @Command(name = "resume", description = "Let a paused node go on, with SIGCONT.")
     static final class Resume extends ClusterNodeCommand {
         Resume(Session session) {
@@ -80,7 +80,7 @@ abstract sealed class ClusterNodeCommand implements Callable<Integer> {
         }
     }
 
-    /** The end of a crash. */
+    /** Starts a stopped node. */
     @Command(name = "start", description = "Start a node that is stopped, and wait until it serves.")
     static final class Start extends ClusterNodeCommand {
         @Mixin

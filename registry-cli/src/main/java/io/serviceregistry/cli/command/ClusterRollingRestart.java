@@ -16,7 +16,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Gives every node of the local cluster, or of one in containers, a new process, and its clients no trouble. */
+/** The {@code cluster rolling-restart} command, which restarts the nodes of a local or Compose cluster without downtime. */
 @Command(
         name = "rolling-restart",
         description = {
@@ -66,7 +66,7 @@ final class ClusterRollingRestart implements Callable<Integer> {
     }
 
     private List<LocalNode> leaderLast(LocalCluster cluster) {
-        // A stop while another node is away could cost the majority.
+        // Wait until all nodes are healthy: stopping one while another is down could lose the quorum.
         String leader = new NodeStart(session, cluster).awaitServing().leader().orElse("");
         List<LocalNode> nodes = new ArrayList<>(cluster.plan().nodes());
         nodes.sort(Comparator.comparing(node -> node.id().equals(leader)));

@@ -17,7 +17,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** How the cluster is. */
+/** The {@code cluster status} command, which shows the role and health of each member and compares their state digests. */
 @Command(
         name = "status",
         description = {
@@ -73,7 +73,7 @@ final class ClusterStatus implements Callable<Integer> {
         return (report.isAllWell() ? ExitCode.OK : ExitCode.FAILED).number();
     }
 
-    /** Of the local cluster when that is the one meant: its processes tell more than its ports. */
+    /** Inspects the local cluster if it is the target, because its process states also reveal stopped and paused nodes. */
     private ClusterInspection inspection() {
         Optional<List<String>> named = session.namedAddresses();
         if (named.isEmpty()) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Makes the local cluster run. */
+/** The {@code cluster up} command, which creates, restores or starts the local cluster. */
 @Command(
         name = "up",
         description = {
@@ -147,7 +147,7 @@ final class ClusterUp implements Callable<Integer> {
     private void restore(Path file) throws IOException {
         BackupCommand.verified(session, file);
         ClusterPlan former = plan();
-        // Of each restore another: what was said by one restored cluster must not be taken for another's.
+        // Each restore gets a new cluster id, so responses from one restored cluster cannot be mistaken for another's.
         String clusterId =
                 ClusterPlan.LOCAL + '-' + UUID.randomUUID().toString().substring(0, 8);
         ClusterPlan plan = new ClusterPlan(

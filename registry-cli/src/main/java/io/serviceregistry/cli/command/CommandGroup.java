@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command that does nothing by itself: whoever calls it alone is told which commands it has. */
+/** A command that only groups subcommands. Running it without a subcommand is a usage error that lists them. */
 abstract class CommandGroup implements Runnable {
     @Spec
     private @Nullable CommandSpec spec;

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Completion of commands and options by the shell. */
+/** The {@code completion} command, which prints a shell completion script. */
 @Command(
         name = "completion",
         description = {"Print the completion script for bash and zsh.", "Use it with: source <(registryctl completion)"

@@ -2,7 +2,7 @@ package io.serviceregistry.cli.command;
 
 import picocli.CommandLine.Option;
 
-/** Whether the cluster in containers is meant, and which. */
+/** Options of {@code cluster rolling-restart} that select a Docker Compose cluster instead of the local cluster. */
 final class ComposeOptions extends ProjectOptions {
     @Option(
             names = "--compose",

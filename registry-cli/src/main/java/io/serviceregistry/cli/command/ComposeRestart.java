@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A rolling restart of the cluster that Docker Compose keeps: the leader last, and each when the whole cluster is well again. */
+/** Restarts the nodes of a Docker Compose cluster one at a time, the leader last, and waits for a healthy cluster after each. */
 final class ComposeRestart {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final Duration INTERVAL = Duration.ofMillis(300);
@@ -29,7 +29,7 @@ final class ComposeRestart {
 
     int run() {
         List<ComposeNode> nodes = new ArrayList<>(ProjectOptions.nodes(project));
-        // A stop while another node is away could cost the majority.
+        // Wait until all nodes are healthy: stopping one while another is down could lose the quorum.
         Duration timeout = session.options().timeoutOr(LIMIT);
         ComposeStatus last = awaitWell(nodes.get(0), nodes, timeout);
         String leader = last.leader();
@@ -42,7 +42,7 @@ final class ComposeRestart {
                 session.terminal().notice("  " + node.id() + " did not stop in good order: exit code " + exitCode);
             }
             ComposeNode started = recreates ? project.recreate(node) : project.start(node);
-            // A short --timeout does not cover the start of a container.
+            // A short --timeout must not cut off the startup of a container.
             last = awaitWell(started, nodes, Collections.max(List.of(LIMIT, timeout)));
             session.terminal().notice("  " + node.id() + " is back, and the cluster is well");
         }
@@ -53,7 +53,7 @@ final class ComposeRestart {
         return 0;
     }
 
-    /** Waits until a node finds all of these well, itself among them; what it says. */
+    /** Waits until the given node reports all nodes as healthy members, and returns its report. */
     private ComposeStatus awaitWell(ComposeNode node, List<ComposeNode> all, Duration limit) {
         Patience patience = Patience.of(session.clock(), limit, INTERVAL);
         do {

@@ -12,32 +12,32 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * How a node in a container finds its cluster.
+ * The output of {@code cluster status}, run inside the container of a node.
  *
- * @param allWell all nodes serve, one leads, and all have one state
- * @param json the answer
+ * @param allWell whether all nodes are serving, there is one leader, and all state digests match
+ * @param json the JSON output
  */
 record ComposeStatus(boolean allWell, ObjectNode json) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** What a node says; empty when nothing can be run in its container. */
+    /** Returns the cluster status as seen by the node, or empty if no command can be run in its container. */
     static Optional<ComposeStatus> of(Session session, ComposeProject project, ComposeNode node) {
         return project.status(node, session.trust().lent())
                 .map(status -> new ComposeStatus(status.allWell(), parsed(status.json())));
     }
 
-    /** The node that leads; "null" when none does. */
+    /** Returns the id of the leader, or the string "null" if there is none. */
     String leader() {
         return json.get("leader").asText();
     }
 
-    /** Whether all of these are members. */
+    /** Returns whether all given nodes are cluster members. */
     boolean names(List<ComposeNode> nodes) {
         List<String> members = json.get("members").findValuesAsText("id");
         return nodes.stream().map(ComposeNode::id).allMatch(members::contains);
     }
 
-    /** The port at which a member takes calls of clients, in its container; empty when it is no member. */
+    /** Returns the gRPC port of a member inside its container, or empty if the node is not a member. */
     OptionalInt grpcPort(String nodeId) {
         for (JsonNode member : json.get("members")) {
             if (member.get("id").asText().equals(nodeId)) {

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a client trusts, and what it shows.
+ * The TLS settings and the token with which {@code registryctl} connects to nodes.
  *
- * @param tls null for plaintext
- * @param tokenFile null without one
- * @param token the token itself, where no file has it
+ * @param tls the TLS settings, or null for plaintext
+ * @param tokenFile the file that contains the token, or null
+ * @param token the token if it does not come from a regular file, or null
  */
 record Credentials(
         @Nullable ClientTls tls,
@@ -27,7 +27,7 @@ record Credentials(
         return text == null ? client : client.token(() -> text);
     }
 
-    /** Without the token. */
+    /** Returns a description that omits the token. */
     @Override
     public String toString() {
         return "Credentials[" + tls + ']';

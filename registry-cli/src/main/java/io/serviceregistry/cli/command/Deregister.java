@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Removes an instance. */
+/** The {@code deregister} command, which removes an instance. */
 @Command(name = "deregister", description = "Remove an instance: whoever holds it, or only if the lease given does.")
 final class Deregister implements Callable<Integer> {
     private final Session session;

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** The instances of a service. */
+/** The {@code discover} command, which lists the instances of a service. */
 @Command(
         name = "discover",
         description =

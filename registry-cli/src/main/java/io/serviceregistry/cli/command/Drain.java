@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Takes new calls away from an instance, a service or a zone: the override that is set most. */
+/** The {@code drain} command, a shortcut that sets a {@code DRAINING} status override on an instance, a service or a zone. */
 @Command(
         name = "drain",
         description = {
@@ -30,7 +30,7 @@ final class Drain implements Callable<Integer> {
         return OverrideCalls.set(session, intent.request(scope.scope(), EffectiveStatus.DRAINING, session));
     }
 
-    /** Gives them back. */
+    /** The {@code undrain} command, which clears a status override. */
     @Command(
             name = "undrain",
             description = {

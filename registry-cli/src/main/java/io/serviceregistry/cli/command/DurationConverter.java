@@ -5,7 +5,7 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code 15s}, {@code 5m}, {@code 1h30m} as an option's value. */
+/** Parses a duration option such as {@code 15s}, {@code 5m} or {@code 1h30m}. */
 final class DurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String value) {

@@ -6,12 +6,12 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A duration, or the word that stands for having none.
+ * An option value that is either a duration or a keyword for "unlimited", such as {@code none} or {@code never}.
  *
- * @param duration the duration; null when the word was given
+ * @param duration the duration, or null if the keyword was given
  */
 record DurationOrWord(@Nullable Duration duration) {
-    /** {@code --ttl}: a duration or {@code none}. */
+    /** Parses the value of {@code --ttl}: a duration or {@code none}. */
     static final class Ttl implements ITypeConverter<DurationOrWord> {
         @Override
         public DurationOrWord convert(String value) {
@@ -19,7 +19,7 @@ record DurationOrWord(@Nullable Duration duration) {
         }
     }
 
-    /** {@code --remove-after}, and {@code --for} of a grant: a duration or {@code never}. */
+    /** Parses the value of {@code --remove-after}, or of a grant's {@code --for}: a duration or {@code never}. */
     static final class RemoveAfter implements ITypeConverter<DurationOrWord> {
         @Override
         public DurationOrWord convert(String value) {

@@ -5,7 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 
-/** {@code URI} or {@code NAME=URI}. A URI's own equals sign comes after its colon, so the two cannot be mistaken. */
+/**
+ * Parses an endpoint of the form {@code URI} or {@code NAME=URI}. The forms are unambiguous, because an equals sign within a URI always
+ * follows a colon.
+ */
 final class EndpointConverter implements ITypeConverter<Endpoint> {
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]+)=(.+)");
 

@@ -3,9 +3,9 @@ package io.serviceregistry.cli.command;
 import java.util.List;
 import picocli.CommandLine;
 
-/** One for each command, at the end of its help. */
+/** The example that ends the help text of each command. */
 final class Examples {
-    /** In the order of {@code registryctl --help}. */
+    /** One example per command, in the order of {@code registryctl --help}. */
     private static final List<String> LINES = """
         cluster up
         cluster status --wait
@@ -68,7 +68,7 @@ final class Examples {
 
     private Examples() {}
 
-    /** Adds them to a command and all below it; a group gets that of its first command. */
+    /** Adds the examples to a command and all its subcommands. A command group gets the example of its first subcommand. */
     static void addTo(CommandLine command) {
         String names = command.getCommandSpec().qualifiedName().replaceFirst("^registryctl ?", "");
         LINES.stream()

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The options that every command takes, before or after its name. */
+/** The options that every command accepts, before or after the command name. */
 public final class GlobalOptions {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 

@@ -12,11 +12,11 @@ import io.serviceregistry.client.RegistryClient;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code token} and {@code grant} have in common. */
+/** The list and revoke operations that the {@code token} and {@code grant} commands share. */
 final class GrantCalls {
     private GrantCalls() {}
 
-    /** The name as given, unless it holds a secret, which would get into the registry's log. */
+    /** Returns the caller name without surrounding whitespace. Rejects a token secret, which would be written to the Raft log. */
     static String who(String given) {
         if (given.matches("(?s).*reg_.+_[0-9a-f]{64}.*")) {
             throw new IllegalArgumentException("that is a token, reg_NAME_SECRET (expected: token:NAME)");
@@ -35,7 +35,7 @@ final class GrantCalls {
         return 0;
     }
 
-    /** Lists those whose names begin so. */
+    /** Prints the grants whose caller name starts with the prefix, and returns the exit code. */
     static int list(Session session, String prefix, ReadOptions read) {
         try (RegistryClient client = session.connect()) {
             GrantPage page = client.listGrants("", read);

@@ -9,10 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** What callers may do. */
+/** The {@code grant} commands, which manage the permissions of callers. */
 @Command(name = "grant", description = "Say what a token, a certificate, a JWT or everybody may do.")
 final class GrantCommand extends CommandGroup {
-    /** Sets one. */
+    /** Replaces the permissions of a caller. */
     @Command(
             name = "set",
             description = {
@@ -47,7 +47,7 @@ final class GrantCommand extends CommandGroup {
         }
     }
 
-    /** Shows them all. */
+    /** Lists all grants. */
     @Command(name = "list", description = "List the grants, those of tokens too.")
     static final class ListAll implements Callable<Integer> {
         private final Session session;
@@ -65,7 +65,7 @@ final class GrantCommand extends CommandGroup {
         }
     }
 
-    /** Ends one. */
+    /** Deletes the grant of a caller. */
     @Command(name = "revoke", description = "Take the grant of a caller away.")
     static final class Revoke implements Callable<Integer> {
         private final Session session;

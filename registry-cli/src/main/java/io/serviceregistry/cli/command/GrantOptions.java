@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a grant allows, and for how long. */
+/** Options that specify the rules, lifetime and note of a grant. */
 final class GrantOptions {
     @Option(
             names = "--allow",

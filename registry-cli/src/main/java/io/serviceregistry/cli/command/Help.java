@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** {@code help discover}: what {@code discover --help} says. */
+/** The {@code help} command. {@code help discover} prints the same text as {@code discover --help}. */
 @Command(name = "help", description = "Show what a command does and takes.")
 final class Help implements Runnable {
     @Spec

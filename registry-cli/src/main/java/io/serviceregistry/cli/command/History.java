@@ -14,10 +14,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Who changed what. */
+/** The {@code history} command, which lists the recent changes to a service's instances and the callers that made them. */
 @Command(name = "history", description = "Show who changed the instances of a service, and why; the newest first.")
 final class History implements Callable<Integer> {
-    private static final int PAGE_SIZE = 1_000; // the most that the registry answers with
+    private static final int PAGE_SIZE = 1_000; // the server's maximum page size
 
     private final Session session;
 

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** What an operator can do about the storm governor. */
+/** The {@code hold} commands, which let an operator end self-preservation for a service. */
 @Command(
         name = "hold",
         description = {
@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         })
 final class HoldCommand extends CommandGroup {
 
-    /** Ends a hold. */
+    /** Ends self-preservation for a service, so that its expired instances can be removed. */
     @Command(name = "release", description = "End the hold of a service: its lapsed instances are really gone.")
     static final class Release implements Callable<Integer> {
         private final Session session;

@@ -4,7 +4,7 @@ import io.serviceregistry.client.InstanceKey;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Names one instance: {@code SERVICE ID}, and the namespace. */
+/** Command-line arguments that identify one instance: {@code SERVICE ID} and the namespace. */
 final class InstanceArguments {
     @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
     private String service = "";

@@ -3,7 +3,7 @@ package io.serviceregistry.cli.command;
 import io.serviceregistry.client.InstanceFilter;
 import picocli.CommandLine.Option;
 
-/** Which instances: the options exclude each other. */
+/** The mutually exclusive options {@code --all} and {@code --alive}, which include unhealthy instances in a result. */
 final class InstanceFilterOption {
     @Option(names = "--all", required = true, description = "Every instance, the lapsed included.")
     private boolean all;

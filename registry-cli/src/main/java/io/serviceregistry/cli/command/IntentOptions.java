@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Why an override is set, by whom, and for how long. */
+/** Options that specify the reason, owner and lifetime of a status override. */
 final class IntentOptions {
     @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for people.")
     private String reason = "";

@@ -20,14 +20,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registration that lives as long as this program, or as long as a command that it runs.
+ * Implements {@code register --keep-alive}: keeps an instance registered until this process or its child command exits.
  *
- * <p>Ends in one of three ways: the command ends; the registration ends for good, because a newer one took the instance
- * over or the registry refuses it; or a signal ends this program. In the latter two the command gets SIGTERM and a
- * while to finish. The instance is deregistered last, by its lease: one that took over is left alone.
+ * <p>The run ends if the child command exits, if the registration is permanently lost (replaced by a newer one, or rejected), or if this
+ * process receives a signal. In the last two cases the child gets SIGTERM and a grace period. The instance is deregistered last, by lease
+ * id, so a newer registration is not affected.
  */
 final class KeptAlive {
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(10); // as container runtimes grant
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(10); // the usual grace period of container runtimes
 
     private final Session session;
     private final InstanceSpec spec;
@@ -43,9 +43,10 @@ final class KeptAlive {
         this.ifAbsent = ifAbsent;
     }
 
-    /** Registers, runs the command if there is one, and stays until one of the ends; the exit code. */
+    /** Registers the instance, runs the child command if there is one, waits until the run ends, and returns the exit code. */
     int run(List<String> program) {
-        RegistrationOptions options = new RegistrationOptions(ifAbsent, true, new Narrator()).keptOnExit(); // see leave
+        // the shutdown hook below deregisters instead
+        RegistrationOptions options = new RegistrationOptions(ifAbsent, true, new Narrator()).keptOnExit();
         try (RegistryClient client = session.connectForLong();
                 Registration registration = client.keepRegistered(spec, options)) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(registration), "leave"));
@@ -56,7 +57,7 @@ final class KeptAlive {
             Process started = start(program);
             command = started;
             if (leaving) {
-                stop(started); // the signal came before there was a command to stop
+                stop(started); // the signal arrived before the child had started
             }
             CompletableFuture.anyOf(started.onExit(), ended).join();
             if (started.isAlive()) {
@@ -67,7 +68,7 @@ final class KeptAlive {
         }
     }
 
-    /** On a signal: the command first, so that it can finish while it is still registered. */
+    /** Shutdown hook. Stops the child command first, so that it can finish its work while it is still registered. */
     private void leave(Registration registration) {
         leaving = true;
         Process running = command;
@@ -75,13 +76,13 @@ final class KeptAlive {
             stop(running);
         }
         registration.close();
-        // Whoever listens has heard by then what became of it.
+        // Wait until the listener has printed the final state of the registration.
         ended.completeOnTimeout(registration.state(), 1, TimeUnit.SECONDS).join();
     }
 
     private Process start(List<String> program) {
         ProcessBuilder command = new ProcessBuilder(program).inheritIO();
-        command.environment().remove("LC_ALL"); // may be one for this program alone
+        command.environment().remove("LC_ALL"); // the launcher may have set it for this JVM only
         session.locale().ifPresent(locale -> command.environment().put("LC_ALL", locale));
         try {
             return command.start();
@@ -121,9 +122,9 @@ final class KeptAlive {
                                 + registered.revision() + "; " + InstanceText.ttl(spec.lease()) + "; kept alive"));
     }
 
-    /** Says on standard error what becomes of the registration: standard output may be the command's. */
+    /** Prints the registration's state changes to standard error, because the child command may be using standard output. */
     private final class Narrator implements RegistrationListener {
-        private boolean wasRegistered; // before that a refusal is the command's error
+        private boolean wasRegistered; // until then, a rejection is reported as the command's error
         private boolean refused;
 
         @Override

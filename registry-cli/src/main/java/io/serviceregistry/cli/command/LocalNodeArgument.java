@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Parameters;
 
-/** Names a node of the local cluster. */
+/** The command-line argument that selects a node of the local cluster, by id or as {@code leader}. */
 final class LocalNodeArgument {
     private static final String LEADER = "leader";
 
@@ -30,7 +30,7 @@ final class LocalNodeArgument {
                                 + cluster.plan().nodeCount() + ", or leader)"));
     }
 
-    /** For completion by the shell. */
+    /** The values that shell completion offers. */
     private static final class Names extends ArrayList<String> {
         Names() {
             super(List.of("leader", "n1", "n2", "n3", "n4", "n5"));

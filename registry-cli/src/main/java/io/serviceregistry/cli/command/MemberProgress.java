@@ -20,17 +20,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the membership and reports the progress. */
+/** Requests a membership change, retries it until it completes, and prints the members' log indexes in the meantime. */
 final class MemberProgress {
     private static final Duration INTERVAL = Duration.ofMillis(300);
 
-    /** The limit without {@code --timeout}: a new node receives the whole state first. */
+    /** Overall timeout if {@code --timeout} is not set. Long, because a new node must first receive the entire state. */
     private static final Duration DEFAULT_LIMIT = Duration.ofMinutes(10);
 
-    /** A shorter retry would only replace the reason of the last failure with a timeout. */
+    /** Minimum remaining time for a retry. A shorter attempt would only replace the last error with a timeout. */
     private static final Duration MIN_RETRY = Duration.ofSeconds(1);
 
-    /** A node waits one second for unresponsive members before it returns the list. */
+    /** Timeout for listing the members. A node waits one second for unresponsive members before it returns the list. */
     private static final Duration LIST_LIMIT = Duration.ofSeconds(3);
 
     private final Session session;
@@ -38,7 +38,7 @@ final class MemberProgress {
     private Patience withoutLeader;
     private String printed = "";
 
-    /** The state of the member that completes a change. */
+    /** The state that the member must reach for the change to be complete. */
     enum Goal {
         VOTES,
         REMOVED,
@@ -51,7 +51,7 @@ final class MemberProgress {
         this.withoutLeader = oneTimeout();
     }
 
-    /** The last log index that a member says it has; a dash when it says nothing. */
+    /** Returns the member's last log index, or a dash if the member did not report its status. */
     static String logIndex(Member member) {
         NodeStatus status = member.status();
         return status == null ? "-" : Long.toString(status.header().logIndex());
@@ -66,7 +66,7 @@ final class MemberProgress {
         RegistryException indeterminate = null;
         Duration deadline = session.options().timeout();
         while (true) {
-            // A client for each attempt, because a client has one deadline for all its calls.
+            // Each attempt needs its own client, because a client has one deadline for all its calls.
             try (RegistryClient client = session.connectWithin(deadline)) {
                 RegistryException failure = await(change.apply(client.async()), client, node);
                 if (failure == null) {
@@ -92,7 +92,7 @@ final class MemberProgress {
         }
     }
 
-    /** Reports the progress until the call ends; returns its failure, or null. */
+    /** Prints the progress until the call completes. Returns its failure, or null if it succeeded. */
     private @Nullable RegistryException await(
             CompletableFuture<AnswerHeader> call, RegistryClient client, String node) {
         CompletableFuture<?> ended = call.handle((response, failure) -> true);
@@ -123,12 +123,13 @@ final class MemberProgress {
         return switch (goal) {
             case VOTES -> voter.isPresent();
             case REMOVED -> !known.isEmpty() && voter.isEmpty();
-            // Before its removal, an empty member is listed as a voter too, but reports no status.
+            // A member with an empty data directory is also listed as a voter until it is removed, but reports no
+            // status.
             case REPLACED -> voter.map(Member::status).isPresent();
         };
     }
 
-    /** Completes with an empty list if no node responds. */
+    /** Fetches the members. The future completes with an empty list if no node responds. */
     private static CompletableFuture<List<Member>> members(RegistryClient client) {
         return client.async()
                 .listMembers()

@@ -14,11 +14,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Who belongs to the cluster. */
+/** The {@code members} commands, which list and change the membership of a cluster. */
 @Command(name = "members", description = "Who belongs to the cluster.")
 final class MembersCommand extends CommandGroup {
 
-    /** Lists them. */
+    /** Lists the members. */
     @Command(name = "list", description = "The members, each asked now.")
     static final class ListAll implements Callable<Integer> {
         private final Session session;
@@ -68,7 +68,7 @@ final class MembersCommand extends CommandGroup {
         }
     }
 
-    /** Adds one. */
+    /** Adds a node as a voting member. */
     @Command(
             name = "add",
             description = {
@@ -109,7 +109,7 @@ final class MembersCommand extends CommandGroup {
         }
     }
 
-    /** Replaces a member's lost disk. */
+    /** Removes and re-adds a member that has lost its data directory. */
     @Command(
             name = "replace",
             description = {
@@ -137,7 +137,7 @@ final class MembersCommand extends CommandGroup {
         }
     }
 
-    /** Removes one. */
+    /** Removes a member permanently. */
     @Command(
             name = "remove",
             description = {

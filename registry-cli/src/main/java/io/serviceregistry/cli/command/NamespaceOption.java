@@ -3,7 +3,7 @@ package io.serviceregistry.cli.command;
 import io.serviceregistry.client.InstanceKey;
 import picocli.CommandLine.Option;
 
-/** The namespace that a command works in. */
+/** The {@code --namespace} option of a command. */
 final class NamespaceOption {
     @Option(
             names = {"-n", "--namespace", "--ns"},

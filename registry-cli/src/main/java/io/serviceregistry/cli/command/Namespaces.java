@@ -14,10 +14,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The namespaces that have an instance. */
+/** The {@code namespaces} command, which lists the namespaces that contain at least one instance. */
 @Command(name = "namespaces", description = "List the namespaces with the number of their services and instances.")
 final class Namespaces implements Callable<Integer> {
-    private static final int PAGE_SIZE = 1_000; // the most that the registry answers with
+    private static final int PAGE_SIZE = 1_000; // the server's maximum page size
 
     private final Session session;
 

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** A file that is there whole or not at all, and that nobody else may read. */
+/** An output file that is written atomically, through a temporary file, and that only its owner can read. */
 final class NewFile {
-    /** Fills a file that is there, and makes its content durable. */
+    /** Writes the content to an existing temporary file, and fsyncs it. */
     interface Writer<T> {
         T write(Path file) throws IOException;
     }
@@ -25,9 +25,9 @@ final class NewFile {
     }
 
     /**
-     * A file to be written.
+     * Returns an output file for the path, and fails early if the path is a directory or must not be overwritten.
      *
-     * @param replaces whether one that is there may be replaced
+     * @param replaces whether an existing file may be overwritten
      */
     static NewFile at(Path file, boolean replaces) {
         NewFile target = new NewFile(file.toAbsolutePath(), replaces);
@@ -44,14 +44,15 @@ final class NewFile {
         }
     }
 
-    /** Writes it; what was there before stays until the new content is whole. */
+    /** Writes the file and returns the writer's result. An existing file stays intact until the new content is complete. */
     <T> T write(Writer<T> writer) throws IOException {
         Path directory = file.getParent();
         if (directory == null || !Files.isDirectory(directory)) {
             throw new CliException(ExitCode.USAGE, "NO_DIRECTORY", directory + " is no directory");
         }
         Path unfinished =
-                Files.createTempFile(directory, file.getFileName() + ".", ".unfinished"); // for its owner alone
+                // created with owner-only permissions
+                Files.createTempFile(directory, file.getFileName() + ".", ".unfinished");
         try {
             T written = writer.write(unfinished);
             refuseToReplace();

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Starts nodes of the local cluster and waits until they serve, telling how far it is. */
+/** Starts nodes of the local cluster, waits until they are ready, and prints the progress. */
 final class NodeStart {
-    /** Three nodes start in seconds; a busy machine may take a minute. */
+    /** Default startup timeout. Three nodes start within seconds, but may need a minute on a busy machine. */
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     private static final Duration INTERVAL = Duration.ofMillis(150);
@@ -35,7 +35,7 @@ final class NodeStart {
         this.cluster = cluster;
     }
 
-    /** Starts those of the nodes that do not run; the report once all of these nodes are healthy. */
+    /** Starts the given nodes unless they are running, and returns the cluster report once all of them are healthy. */
     ClusterReport run(List<LocalNode> nodes, RestartOption restart) {
         List<NodeProcess> started =
                 cluster.start(nodes, NodeJvm.ofThisProcess(), session.nodeDistribution(), restart.supervision());
@@ -50,7 +50,7 @@ final class NodeStart {
         return await(nodes.stream().map(LocalNode::id).collect(Collectors.toSet()), started);
     }
 
-    /** Waits until the whole cluster serves; starts nothing. */
+    /** Waits until the whole cluster is ready, without starting any node. */
     ClusterReport awaitServing() {
         Set<String> all = cluster.plan().nodes().stream().map(LocalNode::id).collect(Collectors.toSet());
         told.addAll(all);
@@ -71,7 +71,7 @@ final class NodeStart {
                 if (serve(report, awaited)) {
                     return inspection.compare();
                 }
-                if (isStarting(report, started)) { // --timeout does not cover the start of a JVM
+                if (isStarting(report, started)) { // JVM startup does not count against --timeout
                     running = Patience.of(session.clock(), timeout, INTERVAL);
                 }
             } while (!running.remaining().isNegative() && overall.pause());
@@ -91,7 +91,7 @@ final class NodeStart {
                 .anyMatch(status -> status == null || status.header().role() == NodeRole.NOT_SERVING);
     }
 
-    /** Of all nodes: the whole cluster must serve. Of some: they must, together with a leader. */
+    /** Returns whether the awaited nodes are healthy and there is a leader. If all nodes are awaited, the whole cluster must be ready. */
     private boolean serve(ClusterReport report, Set<String> awaited) {
         if (awaited.size() == report.members().size()) {
             return report.isServing() && (!cluster.plan().secure() || takesGrants(report));
@@ -102,7 +102,10 @@ final class NodeStart {
                         .allMatch(MemberReport::healthy);
     }
 
-    /** A new cluster does a moment after it serves, and the next command may make a token. */
+    /**
+     * Returns whether all members are at the feature level for grants. A new cluster reaches that level shortly after it is ready, and the
+     * next command may create a token.
+     */
     private static boolean takesGrants(ClusterReport report) {
         return report.members().stream()
                 .map(MemberReport::status)

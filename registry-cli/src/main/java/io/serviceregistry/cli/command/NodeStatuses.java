@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** What nodes say of themselves. */
+/** The {@code status} command, which prints the status that each node reports about itself. */
 @Command(
         name = "status",
         description = {

@@ -11,11 +11,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 
-/** The file that {@code auth.operators} of a node names. */
+/** Appends to the file of operator token hashes that the node setting {@code auth.operators} refers to. */
 final class OperatorsFile {
     private OperatorsFile() {}
 
-    /** Adds a line in the file's own encoding, and in place: a container may have the file mounted. */
+    /** Appends the token's line in the file's existing encoding. Writes in place, because the file may be bind-mounted into a container. */
     static void append(Path file, Token token) {
         try {
             byte[] former = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];

@@ -1,10 +1,10 @@
 package io.serviceregistry.cli.command;
 
-/** How answers are printed. */
+/** The output format of a command, selected with {@code --output}. */
 enum OutputFormat {
-    /** For people: aligned columns, durations, colours. May change. */
+    /** Human-readable output with aligned columns and colors. May change between releases. */
     TABLE,
-    /** For scripts: one line of JSON in a documented shape. */
+    /** Machine-readable output: one line of JSON in a documented format. */
     JSON;
 
     @Override

@@ -9,7 +9,7 @@ import io.serviceregistry.client.OverrideRequest;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.RegistryClient;
 
-/** Sets and lifts overrides, and says so: what {@code override} does, and {@code drain}. */
+/** Sets or clears a status override and prints the result. Shared by the {@code override} and {@code drain} commands. */
 final class OverrideCalls {
     private OverrideCalls() {}
 

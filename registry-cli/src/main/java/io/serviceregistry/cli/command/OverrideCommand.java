@@ -16,13 +16,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** An operator's word on instances, services and zones. */
+/** The {@code override} commands, with which an operator overrides the status of an instance, a service or a zone. */
 @Command(
         name = "override",
         description = "Lower the status of an instance, a service or a zone from outside, whatever its owners say.")
 final class OverrideCommand extends CommandGroup {
 
-    /** Sets it. */
+    /** Sets a status override. */
     @Command(
             name = "set",
             description = {
@@ -58,7 +58,7 @@ final class OverrideCommand extends CommandGroup {
         }
     }
 
-    /** Lifts it. */
+    /** Clears a status override. */
     @Command(
             name = "clear",
             description = {
@@ -81,10 +81,10 @@ final class OverrideCommand extends CommandGroup {
         }
     }
 
-    /** Shows them all. */
+    /** Lists the status overrides. */
     @Command(name = "list", description = "List the overrides: of instances, services and zones.")
     static final class ListAll implements Callable<Integer> {
-        private static final int PAGE_SIZE = 1_000; // the most that the registry answers with
+        private static final int PAGE_SIZE = 1_000; // the server's maximum page size
 
         private final Session session;
 

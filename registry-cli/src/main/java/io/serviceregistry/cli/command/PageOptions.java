@@ -3,7 +3,7 @@ package io.serviceregistry.cli.command;
 import io.serviceregistry.client.ServiceQuery;
 import picocli.CommandLine.Option;
 
-/** Which part of a list. */
+/** The pagination options {@code --limit} and {@code --page-token}. */
 final class PageOptions {
     @Option(names = "--limit", paramLabel = "N", description = "The first N only; the answer says how many match.")
     private int limit;
@@ -14,7 +14,7 @@ final class PageOptions {
             description = "Go on after an answer, by its next_page_token (see -o json).")
     private String token = "";
 
-    /** The query, for this part. */
+    /** Returns the query with the limit and the page token applied. */
     ServiceQuery applyTo(ServiceQuery query) {
         return query.withLimit(limit).withPageToken(token);
     }

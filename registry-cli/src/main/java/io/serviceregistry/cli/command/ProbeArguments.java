@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The checks that the cluster is to run. A setting holds for each probe that can have it; the registry checks the ranges. */
+/**
+ * Options that define the health checks that the cluster runs. Each setting applies to every probe that supports it. Value ranges are
+ * validated by the server.
+ */
 final class ProbeArguments {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
@@ -91,7 +94,7 @@ final class ProbeArguments {
         return !probed.isEmpty();
     }
 
-    /** All checks of an instance: those that its owner reports, and these. */
+    /** Returns all health checks of an instance: the given self-reported checks, followed by the probes from these options. */
     List<Check> with(List<Check> reported) {
         requireKind(List.of(Probe.Kind.HTTP), "--probe-method", "--probe-status", "--probe-body");
         requireKind(List.of(Probe.Kind.HTTP, Probe.Kind.GRPC), "--probe-header", "--probe-skip-verify");
@@ -127,7 +130,7 @@ final class ProbeArguments {
                 : probe;
     }
 
-    /** As for curl, or with = as for --meta. A mistake is not repeated: it may hold a secret. */
+    /** Parses headers written as {@code NAME:VALUE} or {@code NAME=VALUE}. The error omits the invalid header, which may hold a secret. */
     private Map<String, String> headersByName() {
         Map<String, String> byName = new TreeMap<>();
         for (String header : headers) {

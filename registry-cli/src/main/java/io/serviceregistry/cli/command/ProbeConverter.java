@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code [NAME=]tcp|http|grpc[@ENDPOINT][:PATH]}: a check that the cluster runs, named after its kind by default. */
+/** Parses {@code [NAME=]tcp|http|grpc[@ENDPOINT][:PATH]} into a health check that the cluster runs. The name defaults to the kind. */
 final class ProbeConverter implements ITypeConverter<Check> {
     private static final Pattern PROBE =
             Pattern.compile("(?:([^=:@]+)=)?(tcp|http|grpc)(?:@([^:]+))?(?::(?!//)(.*))?", Pattern.CASE_INSENSITIVE);

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which project of Docker Compose is meant; none of them: the one of the working directory. */
+/** Options that select a Docker Compose project. Without them, the project in the working directory is used. */
 class ProjectOptions {
     @Option(names = "--compose-file", paramLabel = "FILE", description = "Its file, as Compose's own --file.")
     private List<Path> files = new ArrayList<>();
@@ -21,7 +21,7 @@ class ProjectOptions {
     @Option(names = "--project", paramLabel = "NAME", description = "Its name, as Compose's own --project-name.")
     private @Nullable String project;
 
-    /** The nodes of a project; there is one at least. */
+    /** Returns the nodes of the project, and fails if it has none. */
     static List<ComposeNode> nodes(ComposeProject project) {
         List<ComposeNode> nodes = project.nodes();
         if (nodes.isEmpty()) {
@@ -31,7 +31,7 @@ class ProjectOptions {
         return nodes;
     }
 
-    /** What Compose is told. */
+    /** Returns these options as arguments for Docker Compose. */
     final List<String> forCompose() {
         List<String> options = new ArrayList<>();
         files.forEach(file -> options.addAll(List.of("--file", file.toString())));

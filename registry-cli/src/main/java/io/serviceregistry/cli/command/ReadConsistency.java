@@ -10,7 +10,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** How fresh a read must be. */
+/** The options {@code --consistency} and {@code --max-age}, which set the consistency level of a read. */
 final class ReadConsistency {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
@@ -44,7 +44,7 @@ final class ReadConsistency {
         }
     }
 
-    /** The three spellings. */
+    /** Parses {@code linearizable}, {@code local} or {@code at-least=REV}. */
     static final class Converter implements ITypeConverter<ReadOptions> {
         private static final String AT_LEAST = "at-least=";
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Registers an instance: once, or for as long as this program or a command that it starts lives. */
+/** The {@code register} command, which registers an instance once, or keeps it registered while a process runs. */
 @Command(
         name = "register",
         description = {

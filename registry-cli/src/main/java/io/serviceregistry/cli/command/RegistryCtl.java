@@ -14,7 +14,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.ScopeType;
 
-/** {@code registryctl} itself: its commands, and what becomes of their errors. */
+/** The root command of {@code registryctl}. Registers the subcommands and turns their exceptions into messages and exit codes. */
 @Command(
         name = "registryctl",
         scope = ScopeType.INHERIT,
@@ -42,8 +42,9 @@ public final class RegistryCtl extends CommandGroup {
     private RegistryCtl() {}
 
     /**
-     * Returns the program, ready to execute {@code args}. It has only the subcommand that they name, because picocli takes longer to
-     * inspect all commands than most of them take to run. Without {@code args} it has all subcommands, and executes any arguments.
+     * Returns the command line, ready to execute {@code args}. Only the subcommand named in {@code args} is registered, because picocli
+     * takes longer to inspect all commands than most of them take to run. If {@code args} is empty, all subcommands are registered and any
+     * arguments can be executed.
      */
     public static CommandLine commandLine(Surroundings surroundings, String... args) {
         RegistryCtl root = new RegistryCtl();
@@ -52,7 +53,7 @@ public final class RegistryCtl extends CommandGroup {
         Subcommand.neededFor(args, program, subcommands(session)).forEach(command -> command.addTo(program));
         program.registerConverter(Duration.class, new DurationConverter())
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExpandAtFiles(false) // a tag or an argument of a COMMAND may begin with @
+                .setExpandAtFiles(false) // a tag or an argument of a COMMAND may start with @
                 .setExecutionStrategy(RegistryCtl::runReadable)
                 .setParameterExceptionHandler(
                         (thrown, given) -> session.fail(WrongCommandLine.report(thrown), thrown, wantsJson(given)))
@@ -62,7 +63,7 @@ public final class RegistryCtl extends CommandGroup {
         return program;
     }
 
-    /** In the order of {@code --help}. */
+    /** Returns all subcommands in the order in which {@code --help} lists them. */
     private static List<Subcommand> subcommands(Session session) {
         return List.of(
                 new Subcommand(
@@ -140,7 +141,10 @@ public final class RegistryCtl extends CommandGroup {
                 new Subcommand(new Help()));
     }
 
-    /** What Java could not read as UTF-8 has a mark in its place: nobody wants that in the registry or as the name of a file. */
+    /**
+     * Runs the command unless an argument contains U+FFFD, the JVM's substitute for invalid UTF-8, which must not end up in the registry or
+     * in a file name.
+     */
     private static int runReadable(ParseResult parsed) {
         for (String argument : parsed.originalArgs()) {
             if (argument.indexOf(UNREADABLE) >= 0) {
@@ -152,7 +156,7 @@ public final class RegistryCtl extends CommandGroup {
         return new RunLast().execute(parsed);
     }
 
-    /** Options are not there yet when parsing them fails. */
+    /** Returns whether the raw arguments request JSON output. Used if parsing fails, when the parsed options are not available. */
     private static boolean wantsJson(String[] args) {
         List<String> given = Arrays.asList(args);
         int end = given.contains("--") ? given.indexOf("--") : given.size();
@@ -160,7 +164,7 @@ public final class RegistryCtl extends CommandGroup {
         return (' ' + joined + ' ').matches(".* (-o ?=?|--output[ =])json .*");
     }
 
-    /** The version that the jar was built as. */
+    /** Provides the version from the jar's manifest. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {

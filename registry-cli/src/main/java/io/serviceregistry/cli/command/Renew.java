@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** One renewal. */
+/** The {@code renew} command, which renews the lease of an instance once. */
 @Command(
         name = "renew",
         description = "Renew the lease of an instance once: of whoever holds it, or only of the lease given.")

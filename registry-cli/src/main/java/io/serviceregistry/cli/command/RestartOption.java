@@ -4,7 +4,7 @@ import io.serviceregistry.cli.local.Supervision;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Whether nodes that end by themselves are started again. */
+/** The {@code --no-restart} option, which disables the automatic restart of local nodes. */
 final class RestartOption {
     @Option(names = "--no-restart", description = "Do not start a node again that ends by itself.")
     private boolean noRestart;

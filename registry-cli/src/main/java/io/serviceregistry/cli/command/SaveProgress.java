@@ -3,7 +3,7 @@ package io.serviceregistry.cli.command;
 import io.serviceregistry.cli.output.ProgressLine;
 import io.serviceregistry.client.BackupProgress;
 
-/** Says how far a backup is, and when another node has to begin anew. */
+/** Prints the progress of a backup download, and a notice if the download restarts from another node. */
 final class SaveProgress implements BackupProgress, AutoCloseable {
     private final Session session;
     private final ProgressLine line;

@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Names what an override is on: {@code SERVICE ID}, {@code --service SERVICE} or {@code --zone ZONE}, and the namespace. A whole
- * service is never named by leaving something out.
+ * Command-line arguments that select the scope of a status override within a namespace: {@code SERVICE ID}, {@code --service SERVICE} or
+ * {@code --zone ZONE}. Omitting the id never selects the whole service.
  */
 final class ScopeArguments {
     @Spec(Spec.Target.MIXEE)

@@ -2,7 +2,7 @@ package io.serviceregistry.cli.command;
 
 import picocli.CommandLine.Option;
 
-/** Which instances, by what they say of themselves. */
+/** The {@code --selector} option, which filters instances by their metadata, tags and zone. */
 final class SelectorOption {
     @Option(
             names = {"-l", "--selector"},

@@ -13,10 +13,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The services of a namespace. */
+/** The {@code services} command, which lists the services of a namespace. */
 @Command(name = "services", description = "List the services of a namespace with the number of their instances.")
 final class Services implements Callable<Integer> {
-    private static final int PAGE_SIZE = 1_000; // the most that the registry answers with
+    private static final int PAGE_SIZE = 1_000; // the server's maximum page size
 
     private final Session session;
 

@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One run of the program: the global options in the surroundings, and what follows from both. */
+/** The state of one {@code registryctl} invocation. Gives commands their global options, terminal, clients and local cluster. */
 public final class Session {
     private final GlobalOptions options;
     private final Surroundings surroundings;
     private final Trust trust;
 
-    /** The options may still be unparsed: they are read when a command runs. */
+    /** Creates a session. The options need not be parsed yet, because they are only read when a command runs. */
     public Session(GlobalOptions options, Surroundings surroundings) {
         this.options = options;
         this.surroundings = surroundings;
@@ -39,13 +39,13 @@ public final class Session {
         return surroundings.clock();
     }
 
-    /** A command that the user can copy, for the same local cluster. */
+    /** Returns a full command line that the user can copy, including {@code --dir} if that option was given. */
     String hint(String command) {
         String dir = options.dir() == null ? "" : " --dir " + ShellWord.forPeople(options.dir());
         return ShellWord.forPeople(surroundings.program()) + dir + ' ' + command;
     }
 
-    /** Tells how far something is that begins now. */
+    /** Returns a progress indicator for an operation that starts now. It prints nothing in JSON mode. */
     ProgressLine progress() {
         return new ProgressLine(terminal(), clock(), isJson());
     }
@@ -58,7 +58,7 @@ public final class Session {
         return options;
     }
 
-    /** Prints the answer: the JSON, or what prints it for people. */
+    /** Prints the result of a command: the JSON in JSON mode, otherwise the text that {@code forPeople} prints. */
     void answer(ObjectNode json, Runnable forPeople) {
         if (isJson()) {
             terminal().answer(Printable.json(json));
@@ -67,7 +67,7 @@ public final class Session {
         }
     }
 
-    /** Prints what went wrong, as a line or as JSON, always to standard error; the exit code. */
+    /** Prints an error to standard error, as text or JSON, and returns the exit code. */
     int fail(ErrorReport report, Throwable thrown, boolean json) {
         if (options.isVerbose()) {
             terminal().trace(thrown);
@@ -76,32 +76,32 @@ public final class Session {
         return report.exitCode().number();
     }
 
-    /** Who runs this, as far as the environment says. */
+    /** Returns the environment variable {@code USER}, or an empty string if it is not set. */
     String userName() {
         return surroundings.variable("USER").orElse("");
     }
 
-    /** The locale that the user has set for everything. */
+    /** Returns the user's {@code LC_ALL}, or empty if it is not set. */
     Optional<String> locale() {
         return surroundings.variable("LC_ALL");
     }
 
-    /** The nodes that the option or the environment names; empty when neither does. */
+    /** Returns the addresses from {@code --address} or {@code REGISTRY_ADDRESSES}, or empty if neither is set. */
     Optional<List<String>> namedAddresses() {
         return new Addresses(surroundings, this).findNamed();
     }
 
-    /** All nodes that are known, those of the local cluster that are down included. */
+    /** Returns the addresses of all known nodes, including stopped nodes of the local cluster. */
     List<String> allAddresses() {
         return new Addresses(surroundings, this).forLong();
     }
 
-    /** A client of the registry that the options, the environment or the local cluster name. */
+    /** Creates a client for the nodes given by the options or the environment, or else for the running nodes of the local cluster. */
     RegistryClient connect() {
         return connect(addressesForOneCall());
     }
 
-    /** Like {@link #connect()}, with another deadline for calls than {@code --timeout}. */
+    /** Like {@link #connect()}, but uses the given call deadline instead of {@code --timeout}. */
     RegistryClient connectWithin(Duration deadline) {
         return client(addressesForOneCall(), trust.usual())
                 .callDeadline(deadline)
@@ -113,22 +113,22 @@ public final class Session {
         return new Addresses(surroundings, this).forOneCall();
     }
 
-    /** A client that is to live for long: it also knows the nodes that are down now. */
+    /** Creates a long-lived client, whose address list also includes the nodes that are currently stopped. */
     RegistryClient connectForLong() {
         return connect(allAddresses());
     }
 
-    /** A client of these nodes, which {@link Addresses} has found: any of them may answer a call. */
+    /** Creates a client for addresses that {@link Addresses} returned. Any of these nodes may serve a call. */
     RegistryClient connect(List<String> addresses) {
         return client(addresses, trust.usual()).build();
     }
 
-    /** A client for asking these nodes each for itself: one attempt may take all the time, for no other node will do. */
+    /** Creates a client for querying each node individually. One attempt may use the whole timeout, because there is no failover. */
     RegistryClient connectToEach(List<String> addresses, Credentials credentials) {
         return client(addresses, credentials).attemptTimeout(options.timeout()).build();
     }
 
-    /** Which credentials count for which nodes. */
+    /** Returns the resolver that selects the TLS settings and the token for a set of nodes. */
     Trust trust() {
         return trust;
     }
@@ -141,12 +141,12 @@ public final class Session {
         return credentials.applyTo(client);
     }
 
-    /** The local cluster, running or not; empty when there is none. */
+    /** Returns the local cluster, running or stopped, or empty if none exists. */
     Optional<LocalCluster> findLocalCluster() {
         return findStateFolder().flatMap(folder -> LocalCluster.find(folder, clock()));
     }
 
-    /** The local cluster, or an error that says how to get one. */
+    /** Returns the local cluster, or fails with an error that explains how to start one. */
     LocalCluster localCluster() {
         return findLocalCluster()
                 .orElseThrow(() -> new CliException(
@@ -156,7 +156,7 @@ public final class Session {
                                 + "'; 'cluster status --address HOST:PORT' looks at another"));
     }
 
-    /** Where the local cluster is or would be. */
+    /** Returns the directory of the local cluster, which may not exist yet. */
     StateFolder stateFolder() {
         return findStateFolder()
                 .orElseThrow(() -> new CliException(
@@ -165,7 +165,7 @@ public final class Session {
                         "name a folder for the local cluster with --dir or REGISTRY_HOME_DIR"));
     }
 
-    /** The folder of the node's jars. */
+    /** Returns the directory of the node's jars. */
     Path nodeDistribution() {
         Installation installation = surroundings.installation();
         if (installation == null) {

@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Everything about one instance. */
+/** The {@code instance} command, which prints the details of one instance. */
 @Command(
         name = "instance",
         description = "Show one instance in whatever status: its lease, and why its status is what it is.")

@@ -5,21 +5,25 @@ import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
-/** Handlers for signals that would otherwise end the JVM. */
+/** Installs handlers for signals that would otherwise terminate the JVM. */
 final class Signals {
     private Signals() {}
 
-    /** Runs this on SIGHUP, by which operators ask a daemon to reload; but not at a terminal, where it means that the window is closed. */
+    /**
+     * Runs the action on SIGHUP, which operators send to make a daemon reload. Installs no handler if the process runs in a terminal, where
+     * SIGHUP means that the terminal was closed.
+     */
     static void surviveHangUp(Runnable instead) {
         if (!Boolean.getBoolean("registryctl.error-tty")) {
             handle("HUP", instead);
         }
     }
 
-    /** Runs this on the signal, which is named without SIG. */
+    /** Runs the action when the process receives the signal. The name has no SIG prefix. */
     static void handle(String name, Runnable instead) {
         try {
-            // Java has no other way to a signal. By reflection, as javac's warning of it cannot be suppressed.
+            // sun.misc.Signal is the only way to handle a signal. It is called by reflection, because javac's warning
+            // about it cannot be suppressed.
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             MethodHandle run = MethodHandles.publicLookup()
@@ -32,7 +36,7 @@ final class Signals {
                             MethodHandleProxies.asInterfaceInstance(
                                     handler, MethodHandles.dropArguments(run, 0, signal)));
         } catch (ReflectiveOperationException ignored) {
-            // This system has no such signal, or Java runs with -Xrs.
+            // The platform does not have this signal, or the JVM runs with -Xrs.
         }
     }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What an owner says of the instance that it registers. The registry checks lengths and counts. */
+/** Command-line arguments that describe the instance to register. Lengths and counts are validated by the server. */
 final class SpecArguments {
     @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
     private String service = "";
@@ -81,7 +81,7 @@ final class SpecArguments {
             description = "A named check: passing, warning or critical, and what it printed; repeatable.")
     private List<Check> checks = new ArrayList<>();
 
-    /** An instance that the cluster checks and nobody renews has no TTL unless one is given. */
+    /** Builds the instance spec. An instance that has probes and is not kept alive has no TTL unless {@code --ttl} is given. */
     InstanceSpec spec(ProbeArguments probes, boolean renewed) {
         Duration defaultTtl = probes.isGiven() && !renewed ? null : LeasePolicy.DEFAULT.ttl();
         return new InstanceSpec(

@@ -5,7 +5,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** A command directly below {@code registryctl}, with its own subcommands, before picocli has inspected their options. */
+/** A top-level command and its subcommands. They are added to picocli only if needed, because inspecting their options is slow. */
 record Subcommand(Object command, List<Object> children) {
     Subcommand(Object command, Object... children) {
         this(command, List.of(children));

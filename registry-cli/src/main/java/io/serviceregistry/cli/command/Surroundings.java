@@ -8,14 +8,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command finds around it and does not choose: handed in, so that a test can.
+ * The environment in which {@code registryctl} runs. It is injected, so that tests can replace it.
  *
  * @param environment the environment variables
- * @param installation what came with this program; null when that is not known
- * @param program what the user typed to get here, for hints that can be copied
- * @param workingDirectory where relative paths start
- * @param terminal where everything is printed
- * @param clock time
+ * @param installation the installation directories, or null if they are unknown
+ * @param program the program name as the user typed it, used in suggested commands
+ * @param workingDirectory the base of relative paths
+ * @param terminal the destination of all output
+ * @param clock the time source
  */
 public record Surroundings(
         Map<String, String> environment,
@@ -28,7 +28,7 @@ public record Surroundings(
         environment = Map.copyOf(environment);
     }
 
-    /** An environment variable that is set to something. */
+    /** Returns the value of an environment variable, or empty if it is unset or blank. */
     Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
     }

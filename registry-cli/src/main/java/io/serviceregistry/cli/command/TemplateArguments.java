@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The arguments {@code TEMPLATE:FILE}. */
+/** Parses and validates the {@code TEMPLATE:FILE} arguments of the {@code template} command. */
 final class TemplateArguments {
     private TemplateArguments() {}
 
-    /** The templates, by the files that they make. */
+    /** Reads the templates and returns them keyed by output file. */
     static Map<Path, FileTemplate> read(List<String> pairs, String namespace) {
         Map<Path, FileTemplate> templates = new LinkedHashMap<>();
         Set<Path> sources = new HashSet<>();
@@ -48,7 +48,7 @@ final class TemplateArguments {
         return templates;
     }
 
-    /** A device such as /dev/stdout is refused: it would be replaced by a file. */
+    /** Resolves the path of an output file. Rejects a device such as /dev/stdout, which would be replaced by a regular file. */
     private static Path target(String name) throws IOException {
         Path file = Path.of(name).toAbsolutePath();
         if (Files.isRegularFile(file)) {

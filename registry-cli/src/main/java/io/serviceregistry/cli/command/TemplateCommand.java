@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Keeps files in step with services, until a signal ends it. */
+/** The {@code template} command, which renders files from templates and updates them whenever the services change. */
 @Command(
         name = "template",
         description = {
@@ -60,7 +60,7 @@ import picocli.CommandLine.Parameters;
             ""
         })
 final class TemplateCommand implements Callable<Integer> {
-    /** Between two looks at the views, which cost no call. */
+    /** Interval at which the locally cached service views are polled. Polling sends no request. */
     private static final Duration TICK = Duration.ofMillis(50);
 
     private final Session session;
@@ -109,7 +109,7 @@ final class TemplateCommand implements Callable<Integer> {
     @Mixin
     private NamespaceOption namespace = new NamespaceOption();
 
-    /** At first too: an earlier run may have written the files and failed to reload. */
+    /** Whether the reload command must run. Initially true, because an earlier run may have written the files and failed to reload. */
     private boolean owesReload = true;
 
     TemplateCommand(Session session) {
@@ -145,7 +145,7 @@ final class TemplateCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** A refusal at the start is a mistake of the operator, and ends the command. An outage is waited out. */
+    /** Waits for the initial data. A rejection is an operator error and fails the command. An outage fails it only with {@code --once}. */
     private void awaitRegistry(Collection<LiveView> views) {
         try {
             Patience patience = Patience.of(session.clock(), session.options().timeout(), TICK);
@@ -158,7 +158,7 @@ final class TemplateCommand implements Callable<Integer> {
         }
     }
 
-    /** It may be misspelt, or yet to come. */
+    /** Warns if a query matches no instance. The service name may be misspelled, or the service may not be registered yet. */
     private void noteIfUnknown(ViewQuery query, LiveView view) {
         if (view.isConnected() && view.current().all().isEmpty()) {
             notice("no instance of " + query.namespace() + '/'
@@ -186,7 +186,7 @@ final class TemplateCommand implements Callable<Integer> {
         }
     }
 
-    /** Speaks of the view that is worst off. */
+    /** Prints connection problems, preferring a disconnected view. Throws if that view's watch was rejected. */
     private void report(Collection<LiveView> views, WatchCondition condition) {
         LiveView worst = Collections.min(views, Comparator.comparing(LiveView::isConnected));
         WatchState state = worst.state();

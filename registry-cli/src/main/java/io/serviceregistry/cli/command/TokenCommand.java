@@ -14,10 +14,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Tokens, whose secrets are made here. */
+/** The {@code token} commands, which manage tokens. Secrets are generated locally, and only their hashes reach the registry. */
 @Command(name = "token", description = "Make, list and revoke tokens.")
 final class TokenCommand extends CommandGroup {
-    /** Makes an operator's. */
+    /** Generates an operator token offline. */
     @Command(
             name = "new",
             description = {
@@ -61,7 +61,7 @@ final class TokenCommand extends CommandGroup {
         }
     }
 
-    /** Makes one with a grant. */
+    /** Creates a token with a grant. */
     @Command(
             name = "create",
             description = "Make a token with rights. It is shown once: the registry gets its hash alone.")
@@ -95,7 +95,7 @@ final class TokenCommand extends CommandGroup {
         }
     }
 
-    /** Shows them all. */
+    /** Lists the tokens. */
     @Command(
             name = "list",
             description = "List the tokens, without secrets. Those of operators are in the nodes' files.")
@@ -115,7 +115,7 @@ final class TokenCommand extends CommandGroup {
         }
     }
 
-    /** Ends one. */
+    /** Revokes a token. */
     @Command(name = "revoke", description = "Make a token void on all nodes.")
     static final class Revoke implements Callable<Integer> {
         private final Session session;

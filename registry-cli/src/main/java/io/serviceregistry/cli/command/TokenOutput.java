@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where a new token goes. Standard output has the token alone, for {@code $(...)}. */
+/** Writes a new token to a file or to standard output. Standard output gets only the token, so {@code $(...)} can capture it. */
 final class TokenOutput {
     @Option(
             names = "--out",
@@ -23,7 +23,10 @@ final class TokenOutput {
     @Option(names = "--force", description = "Replace a file that is there.")
     private boolean force;
 
-    /** The token is made valid once it is on the disk, and replaces a former file after that: its readers never see a void one. */
+    /**
+     * Activates and outputs the token. With {@code --out}, the token is fsynced to a temporary file, then activated, and only then moved
+     * over the previous file, so readers of that file never see an invalid token.
+     */
     void deliver(Session session, Token token, Supplier<ObjectNode> makeValid) {
         Path target = file;
         if (target == null) {

@@ -7,7 +7,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Hands leadership over. */
+/** The {@code transfer-leadership} command, which makes another node the Raft leader. */
 @Command(name = "transfer-leadership", description = "Hand leadership to a node; without one, to any other node.")
 final class TransferLeadership implements Callable<Integer> {
     private final Session session;

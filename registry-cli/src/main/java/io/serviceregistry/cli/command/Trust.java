@@ -17,30 +17,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Which CA to trust and what to show: by the options, else by the environment, else the local cluster's for its own nodes.
+ * Selects the CA, client certificate and token: from the options, otherwise from the environment, otherwise from the local cluster if its
+ * nodes are the target.
  *
- * <p>The local token goes only with the local CA, so that whoever else listens at a local port never gets it.
+ * <p>The local cluster's token is used only together with the local CA, so another process on a local port never receives it.
  */
 final class Trust {
     private static final String JVM_ROOTS = "system";
 
     private final Surroundings surroundings;
     private final Session session;
-    private final Map<Path, String> pipedTokens = new ConcurrentHashMap<>(); // a command may make several clients
+    // cached, because a command may create several clients
+    private final Map<Path, String> pipedTokens = new ConcurrentHashMap<>();
 
     Trust(Surroundings surroundings, Session session) {
         this.surroundings = surroundings;
         this.session = session;
     }
 
-    /** For the nodes that {@link Addresses} finds. */
+    /** Returns the credentials for the nodes that {@link Addresses} selects. */
     Credentials usual() {
         return session.namedAddresses()
                 .map(this::of)
                 .orElseGet(() -> choose(surroundings::variable, session.findLocalCluster(), true));
     }
 
-    /** For nodes that the user named. While the local cluster is stopped, others may have its ports. */
+    /**
+     * Returns the credentials for addresses that the user gave. The local cluster's credentials are used only while it is running, because
+     * other processes may use its ports while it is stopped.
+     */
     Credentials of(List<String> addresses) {
         List<String> named = addresses.stream()
                 .map(address -> address.replaceFirst("^localhost:", LocalNode.HOST + ':'))
@@ -60,17 +65,17 @@ final class Trust {
                 : choose(surroundings::variable, local, own.containsAll(named));
     }
 
-    /** For commands that manage the local cluster: the environment may be set for another. */
+    /** Returns the credentials for managing the local cluster. Ignores the environment, which may be set for another cluster. */
     Credentials of(LocalCluster cluster) {
         return choose(name -> Optional.empty(), Optional.of(cluster), true);
     }
 
-    /** What the options or the environment name. */
+    /** Returns the credentials from the options or the environment, never those of the local cluster. */
     Credentials named() {
         return choose(surroundings::variable, Optional.empty(), false);
     }
 
-    /** The same, for the registryctl in a container. */
+    /** Returns the credentials from the options or the environment, packaged for a {@code registryctl} that runs in a container. */
     LentCredentials lent() {
         Credentials named = named();
         LentCredentials lent = new LentCredentials();

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Changes what an instance says of itself. */
+/** The {@code update} command, which changes the status, metadata, health checks or weight of an instance. */
 @Command(name = "update", description = "Change what an instance says of itself. What is not given stays as it is.")
 final class Update implements Callable<Integer> {
     private final Session session;

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Follows services, until a signal ends it. */
+/** The {@code watch} command, which prints the instances of services and then every change, until it is interrupted. */
 @Command(
         name = "watch",
         description = "Follow services: what there is, then every change with its reason, until interrupted. Goes on at"
@@ -73,7 +73,7 @@ final class Watch implements Callable<Integer> {
         return 0;
     }
 
-    /** Says what happens: on standard output what there is, on standard error how the watch is. */
+    /** Prints instances and changes to standard output, and the connection state of the watch to standard error. */
     private final class Narrator implements WatchListener {
         private final CompletableFuture<WatchState> ended = new CompletableFuture<>();
         private final CompletableFuture<Void> printed = new CompletableFuture<>();

@@ -10,24 +10,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How a watch is, in lines for people: why it leaves a node, each reason once for as long as it lasts. Without a majority a watch goes
- * from node to node for hours, though all of them are there and tell what they know.
+ * Produces the messages that report a watch's disconnects and reconnects. Each failure reason is reported once per outage, because without
+ * a quorum a watch may switch between reachable nodes for hours.
  */
 final class WatchCondition {
-    /** A watch that finds no node better than the others looks again every ten seconds or so. */
+    /** Time without failures after which an outage counts as over. During an outage a watch switches nodes about every ten seconds. */
     static final Duration OVER_AFTER = Duration.ofMinutes(1);
 
     private final Clock clock;
     private final Set<ErrorReason> told = EnumSet.noneOf(ErrorReason.class);
     private long troubledNanos;
     private boolean hasFollowed;
-    private boolean isAway; // and people know it
+    private boolean isAway; // a disconnect was printed, but no reconnect yet
 
     WatchCondition(Clock clock) {
         this.clock = clock;
     }
 
-    /** What there is to say of the state that a watch has come to, if anything. */
+    /** Returns the message to print for a new watch state, or empty if there is nothing new to report. */
     Optional<String> line(WatchState current) {
         if (current instanceof WatchState.Following following) {
             boolean isBack = isAway;

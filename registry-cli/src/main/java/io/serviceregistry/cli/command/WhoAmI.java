@@ -7,7 +7,7 @@ import io.serviceregistry.client.RegistryClient;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** Who the caller is. */
+/** The {@code whoami} command, which prints the caller's identity and permissions. */
 @Command(name = "whoami", description = "Show who you are to the registry, and what you may do.")
 final class WhoAmI implements Callable<Integer> {
     private final Session session;

@@ -3,7 +3,7 @@ package io.serviceregistry.cli.command;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** How far the check of rights looks back. */
+/** The {@code --within} option, which sets how far back {@code access check} searches for calls that lack a permission. */
 final class WithinOption {
     @Option(
             names = "--within",

@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** What a user is told whose command line cannot be understood: what is wrong, and what would be right. */
+/** Builds the error messages for an invalid command line, with a suggested correction where possible. */
 final class WrongCommandLine {
     private WrongCommandLine() {}
 
@@ -25,13 +25,13 @@ final class WrongCommandLine {
                     : command.getSubcommands().isEmpty()
                             ? "'" + first + "' is one argument too many"
                             : "there is no command '" + first + "'";
-            List<String> similar = unmatched.getSuggestions(); // the most similar first
+            List<String> similar = unmatched.getSuggestions(); // most similar first
             return similar.isEmpty() ? what : what + "; did you mean " + similar.get(0) + "?";
         }
         return String.valueOf(thrown.getMessage());
     }
 
-    /** Of a command that does nothing by itself. */
+    /** Returns the error for a command group that was run without a subcommand. */
     static ParameterException noCommand(CommandLine command) {
         return new ParameterException(
                 command,

@@ -3,7 +3,7 @@ package io.serviceregistry.cli.command;
 import io.serviceregistry.client.ServiceQuery;
 import picocli.CommandLine.Option;
 
-/** Where instances should be; the second option needs the first. */
+/** The options {@code --zone} and {@code --min-in-zone}, which prefer instances in one zone. The latter requires the former. */
 final class ZoneOption {
     @Option(
             names = "--zone",
@@ -15,7 +15,7 @@ final class ZoneOption {
     @Option(names = "--min-in-zone", paramLabel = "N", description = "How many are enough; default: 1.")
     private int minInZone = 1;
 
-    /** The query, with this preference. */
+    /** Returns the query with the zone preference applied. */
     ServiceQuery applyTo(ServiceQuery query) {
         return query.withPreferredZone(zone, minInZone);
     }

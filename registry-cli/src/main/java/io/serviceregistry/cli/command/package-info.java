@@ -1,7 +1,7 @@
 /**
- * One class for each command: its options, its call, its answer.
+ * The root command of {@code registryctl}. The subpackages hold the other commands, grouped by topic.
  *
- * <p>What a command prints as JSON is documented in {@code docs/cli.md}. Errors are thrown; nothing here prints them.
+ * <p>The JSON output of each command is documented in {@code docs/cli.md}. Commands throw their errors, and the root command prints them.
  */
 @NullMarked
 package io.serviceregistry.cli.command;

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.outcome;
 
-/** A command cannot do what was asked, for a reason of its own; the message is one line for the user. */
+/** Thrown if a command fails for a reason that {@code registryctl} detects itself. Carries the exit code and a one-line message. */
 public final class CliException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -8,11 +8,11 @@ public final class CliException extends RuntimeException {
     private final String reason;
 
     /**
-     * With what the user and the script get to know.
+     * Creates an exception.
      *
-     * @param exitCode how the process ends
-     * @param reason a stable name in the style of the registry's own, such as {@code NO_ADDRESS}
-     * @param message one line that says what is wrong and what to do
+     * @param exitCode the exit code of the process
+     * @param reason a stable error code in the style of the server's, such as {@code NO_ADDRESS}
+     * @param message one line that states the cause and the remedy
      */
     public CliException(ExitCode exitCode, String reason, String message) {
         super(message);
@@ -20,12 +20,11 @@ public final class CliException extends RuntimeException {
         this.reason = reason;
     }
 
-    /** How the process ends. */
     public ExitCode exitCode() {
         return exitCode;
     }
 
-    /** The stable name of what is wrong. */
+    /** Returns the stable error code, such as {@code NO_ADDRESS}. */
     public String reason() {
         return reason;
     }

@@ -17,22 +17,22 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * What a failed command says: one line, or the error object of JSON mode, and how the process ends.
+ * The error output of a failed command, printable as one line or as a JSON object, and its exit code.
  *
- * @param exitCode how the process ends
- * @param reason the stable name: the registry's, or one of this program
- * @param message one line for people
- * @param particulars what else is known, such as the field, the value and the rule it breaks
+ * @param exitCode the exit code of the process
+ * @param reason the stable error code, from the server or from {@code registryctl}
+ * @param message a human-readable line
+ * @param particulars further details, such as the invalid field, its value and the violated rule
  */
 public record ErrorReport(ExitCode exitCode, String reason, String message, Map<String, String> particulars) {
-    /** Messages quote wrong arguments, which may contain a token or a password. */
+    /** Redacts the message and the details, because they may quote an invalid argument that contains a token or a password. */
     public ErrorReport {
         message = Redacted.message(message);
         particulars = new TreeMap<>(particulars);
         particulars.replaceAll((name, value) -> Redacted.message(value));
     }
 
-    /** What there is to say of anything thrown. */
+    /** Returns the report for any exception. */
     public static ErrorReport of(Throwable thrown) {
         if (thrown instanceof RegistryException refused) {
             return new ErrorReport(
@@ -46,7 +46,7 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
         }
         if (thrown instanceof IllegalArgumentException wrong) {
             return usage(Objects.requireNonNullElse(
-                    wrong.getMessage(), wrong.toString())); // a value that the types of the client library refuse
+                    wrong.getMessage(), wrong.toString())); // an argument that the client library rejected
         }
         if (thrown instanceof ComposeException compose) {
             return new ErrorReport(ExitCode.FAILED, "COMPOSE", oneLine(compose), Map.of());
@@ -61,17 +61,17 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
                 ExitCode.FAILED, "UNEXPECTED", thrown.getClass().getSimpleName() + ": " + oneLine(thrown), Map.of());
     }
 
-    /** What there is to say of a wrong command line. */
+    /** Returns the report for an invalid command line. */
     public static ErrorReport usage(String message) {
         return new ErrorReport(ExitCode.USAGE, "USAGE", message, Map.of());
     }
 
-    /** The one line for people. */
+    /** Returns the error as one human-readable line. */
     public String line() {
         return "registryctl: " + Printable.of(message);
     }
 
-    /** {@code {"error":{"reason":...,"message":...,"exit_code":...}}}, with {@code field} and the like where known. */
+    /** Returns {@code {"error":{"reason":...,"message":...,"exit_code":...}}}, plus details such as {@code field} if known. */
     public ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         ObjectNode error = json.putObject("error");
@@ -128,7 +128,7 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
         };
     }
 
-    /** Names the option that may help. Silence is the one failure that a longer wait may. */
+    /** Returns the message with a hint at the option that may fix the error. {@code --timeout} is suggested only if no response arrived. */
     private static String withHint(RegistryException refused) {
         String line = oneLine(refused);
         if (refused.reason() == ErrorReason.UNAUTHENTICATED) {
@@ -140,7 +140,7 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
         return line.contains("no answer within ") ? line + "; --timeout sets how long to wait" : line;
     }
 
-    /** The message, and what the system said where a connection is what failed. */
+    /** Returns the first line of the message, followed by the root cause if that is an I/O error. */
     private static String oneLine(Throwable thrown) {
         String message = firstLine(thrown);
         Throwable cause = thrown;
@@ -152,7 +152,7 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
                 : message;
     }
 
-    /** A carriage return is no end of a line, but part of a value that came from Windows. */
+    /** Returns the first line of the message. A carriage return does not end the line, because it may be part of a value from Windows. */
     private static String firstLine(Throwable thrown) {
         String message = thrown.getMessage();
         return message == null || message.isBlank()

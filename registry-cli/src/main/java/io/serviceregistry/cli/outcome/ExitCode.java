@@ -1,22 +1,22 @@
 package io.serviceregistry.cli.outcome;
 
-/** What a script learns from a command's end. A contract: numbers are added, never changed. */
+/** The exit codes of {@code registryctl}. Scripts depend on them: codes may be added, but never changed. */
 public enum ExitCode {
-    /** Done. */
+    /** The command succeeded. */
     OK(0),
-    /** Did not work out, and none of the below. */
+    /** The command failed, and no more specific code applies. */
     FAILED(1),
-    /** The command line is wrong, or names a value that the registry refuses. */
+    /** The command line is invalid, or contains a value that the registry rejects. */
     USAGE(2),
-    /** What was named is not there. */
+    /** The requested object does not exist. */
     NOT_FOUND(3),
-    /** Nobody could serve it in time; nothing was applied. */
+    /** No node could serve the request in time. The change was not applied. */
     UNAVAILABLE(4),
-    /** It may have been applied, or may yet be: look before repeating it. */
+    /** The change may have been applied, or may still be. Check the state before retrying. */
     INDETERMINATE(5),
-    /** A newer registration holds the instance. */
+    /** A newer registration of the instance has replaced the caller's lease. */
     FENCED(6),
-    /** The caller has no valid token, or lacks a right; nothing was applied. */
+    /** The caller has no valid token or lacks a permission. The change was not applied. */
     REFUSED(7);
 
     private final int number;
@@ -25,7 +25,7 @@ public enum ExitCode {
         this.number = number;
     }
 
-    /** The number that the process exits with. */
+    /** Returns the numeric exit status of the process. */
     public int number() {
         return number;
     }

@@ -1,7 +1,7 @@
 /**
- * How commands end: exit codes, and what a failed one says.
+ * Exit codes and error reports of {@code registryctl}.
  *
- * <p>The numbers and the names are a contract with scripts, written down in {@code docs/cli.md}.
+ * <p>Exit codes and error reasons are a stable interface for scripts, documented in {@code docs/cli.md}.
  */
 @NullMarked
 package io.serviceregistry.cli.outcome;

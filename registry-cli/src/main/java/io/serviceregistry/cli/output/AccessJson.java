@@ -11,17 +11,17 @@ import io.serviceregistry.client.Identity;
 import io.serviceregistry.client.MissingRight;
 import java.util.List;
 
-/** Rights and the history, as scripts see them. Rules are written as {@code --allow} takes them. */
+/** Formats grants, identities, access checks and the change history as JSON. Rules use the syntax of {@code --allow}. */
 public final class AccessJson {
     private AccessJson() {}
 
-    /** The answer of {@code grant set}. */
+    /** Returns the output of {@code grant set}. */
     public static ObjectNode granted(GrantRequest grant, AnswerHeader header) {
         return putTexts(WriteJson.empty().put("who", grant.who()), "rules", grant.rules())
                 .put("revision", header.revision());
     }
 
-    /** The answer of {@code grant list} and {@code token list}. */
+    /** Returns the output of {@code grant list} and {@code token list}. */
     public static ObjectNode grants(AnswerHeader header, List<Grant> grants) {
         ObjectNode json = WriteJson.empty()
                 .put("revision", header.revision())
@@ -35,13 +35,13 @@ public final class AccessJson {
         return json;
     }
 
-    /** The answer of {@code whoami}. */
+    /** Returns the output of {@code whoami}. */
     public static ObjectNode identity(Identity identity) {
         ObjectNode json = putTexts(WriteJson.empty(), "names", identity.names());
         return putTexts(json, "rules", identity.rules()).put("access", AccessText.word(identity.mode()));
     }
 
-    /** The answer of {@code history}. */
+    /** Returns the output of {@code history}. */
     public static ObjectNode history(String namespace, String service, List<HistoryEntry> entries, boolean more) {
         ObjectNode json = WriteJson.empty()
                 .put("namespace", namespace)
@@ -61,7 +61,7 @@ public final class AccessJson {
         return json;
     }
 
-    /** The answer of {@code access check}. */
+    /** Returns the output of {@code access check}. */
     public static ObjectNode check(AccessReport report) {
         ObjectNode json =
                 WriteJson.empty().put("safe_to_close", report.isSafeToClose()).put("older", report.older());

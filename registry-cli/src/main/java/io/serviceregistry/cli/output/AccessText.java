@@ -20,16 +20,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Rights and the history, as people see them. */
+/** Formats grants, identities, access checks and the change history as human-readable text. */
 public final class AccessText {
     private AccessText() {}
 
-    /** {@code open} or {@code closed}. */
+    /** Returns the name of the access mode: {@code open} or {@code closed}. */
     public static String word(AccessMode mode) {
         return mode.name().toLowerCase(Locale.ROOT);
     }
 
-    /** The mode of a cluster, or of each node where they differ; empty when none answered. */
+    /** Returns a line with the cluster's access mode, listed per node if the nodes differ, or empty if no node responded. */
     public static Optional<String> findModes(ClusterReport report) {
         Map<String, List<String>> nodes = new TreeMap<>();
         for (MemberReport member : report.members()) {
@@ -44,14 +44,14 @@ public final class AccessText {
                 .map(modes -> "Access: " + modes + '.');
     }
 
-    /** What was set. */
+    /** Returns the message that confirms a grant. */
     public static String granted(GrantRequest grant) {
         Duration life = grant.expiresAfter();
         return "Granted to " + grant.who() + (life == null || life.isZero() ? "" : " for " + HumanDuration.format(life))
                 + ": " + rules(grant.rules());
     }
 
-    /** One line for each grant. */
+    /** Returns a table with one row per grant. */
     public static Table grants(List<Grant> grants, long registryTimeMillis) {
         Table table = new Table("WHO", "RULES", "ENDS", "NOTE");
         for (Grant grant : grants) {
@@ -64,7 +64,7 @@ public final class AccessText {
         return table;
     }
 
-    /** The answer of {@code whoami}. */
+    /** Returns the output of {@code whoami}. */
     public static Table identity(Identity identity) {
         return new Table("WHO", "RULES", "ACCESS")
                 .row(
@@ -73,7 +73,7 @@ public final class AccessText {
                         word(identity.mode()));
     }
 
-    /** One line for each change. */
+    /** Returns a table with one row per change. */
     public static Table history(List<HistoryEntry> entries) {
         Table table = new Table("WHEN", "REVISION", "INSTANCE", "CHANGE", "BY", "FROM", "DETAIL");
         for (HistoryEntry entry : entries) {
@@ -91,7 +91,7 @@ public final class AccessText {
         return table;
     }
 
-    /** The answer of {@code access check}. */
+    /** Returns the output of {@code access check}. */
     public static List<String> check(AccessReport report, Style style) {
         List<MissingRight> missing = report.missing();
         Table table = new Table("CALLER", "ADDRESS", "CALL", "MISSING", "CALLS", "LAST", "WHEN CLOSED");

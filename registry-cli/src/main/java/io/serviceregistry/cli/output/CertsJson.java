@@ -8,11 +8,11 @@ import io.serviceregistry.cli.certs.NodeCertificate;
 import io.serviceregistry.cli.certs.NodeNames;
 import java.util.List;
 
-/** Certificates that were just made, as scripts see them. */
+/** Formats newly issued certificates as JSON. */
 public final class CertsJson {
     private CertsJson() {}
 
-    /** The answer of every command of {@code certs}. */
+    /** Returns the output of any {@code certs} command. */
     public static ObjectNode of(CertsFolder folder, List<NodeCertificate> issued, List<ClientCertificate> clients) {
         ObjectNode json = WriteJson.empty().put("ca", folder.roots().toString());
         ArrayNode nodes = json.putArray("nodes");

@@ -6,11 +6,11 @@ import io.serviceregistry.cli.certs.NodeCertificate;
 import io.serviceregistry.cli.certs.NodeNames;
 import java.util.List;
 
-/** Certificates that were just made, as people see them. */
+/** Formats newly issued certificates as human-readable text. */
 public final class CertsText {
     private CertsText() {}
 
-    /** One line for each. */
+    /** Returns a table with one row per node certificate. */
     public static Table table(List<NodeCertificate> issued) {
         Table table = new Table("NODE", "CLUSTER", "EXPIRES", "HOSTS");
         for (NodeCertificate certificate : issued) {
@@ -24,7 +24,7 @@ public final class CertsText {
         return table;
     }
 
-    /** Who gets which file. */
+    /** Returns the instructions for installing the certificates on nodes and clients. */
     public static List<String> howToUse(CertsFolder folder, NodeCertificate example) {
         String id = example.names().nodeId();
         return List.of(
@@ -37,7 +37,7 @@ public final class CertsText {
                 "Clients need " + folder.roots() + ". Keep " + folder.caKey() + " to yourself.");
     }
 
-    /** One line for each client. */
+    /** Returns a table with one row per client certificate. */
     public static Table clients(CertsFolder folder, List<ClientCertificate> issued) {
         Table table = new Table("CLIENT", "EXPIRES", "CERT", "KEY");
         for (ClientCertificate client : issued) {

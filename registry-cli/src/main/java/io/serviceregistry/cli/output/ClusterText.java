@@ -10,11 +10,11 @@ import io.serviceregistry.client.StateAgreement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The cluster as people see it. */
+/** Formats the status of a cluster as human-readable text. */
 public final class ClusterText {
     private ClusterText() {}
 
-    /** One line for each member. */
+    /** Returns a table with one row per member. */
     public static Table table(ClusterReport report) {
         Table table = new Table(
                 "NODE", "ROLE", "HEALTHY", "GRPC", "PEER", "REVISION", "LOG INDEX", "DIGEST", "AGREED AT", "LEVEL");
@@ -35,7 +35,7 @@ public final class ClusterText {
         return table;
     }
 
-    /** What the supervisors have had to do, a line for each node that was started again or given up. */
+    /** Returns one line for each node that its supervisor has restarted or has stopped restarting. */
     public static List<String> restarts(ClusterReport report) {
         List<String> lines = new ArrayList<>();
         for (MemberReport member : report.members()) {
@@ -57,7 +57,7 @@ public final class ClusterText {
         return member.healthy() ? new Cell("yes", Tone.GOOD) : new Cell("no", Tone.BAD);
     }
 
-    /** Where the member's state was last found to be that of the others, by the cluster itself. */
+    /** Returns the cell that shows the last log index at which the member passed the cluster's consistency check. */
     private static Cell agreed(MemberReport member) {
         if (member.status() == null) {
             return Cell.of("-");
@@ -69,13 +69,13 @@ public final class ClusterText {
         String agreed = agreement.agreedIndex() == 0 ? "never" : Long.toString(agreement.agreedIndex());
         boolean wasLeftOut = agreement.notCompared().contains(member.id())
                 && agreement.comparedIndex()
-                        > agreement.agreedIndex(); // a node that hears nobody knows an older comparison
+                        > agreement.agreedIndex(); // a partitioned node reports an older comparison
         return wasLeftOut
                 ? new Cell(agreed + ", not at " + agreement.comparedIndex(), Tone.ATTENTION)
                 : Cell.of(agreed);
     }
 
-    /** What to make of it, in one line. */
+    /** Returns a one-line summary of the cluster's health. */
     public static String verdict(ClusterReport report, Style style) {
         if (report.isAllWell()) {
             return style.paint(Tone.GOOD, "Healthy") + ": " + report.leader().orElseThrow()

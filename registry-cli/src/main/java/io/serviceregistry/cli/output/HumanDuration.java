@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as people write and read them: {@code 300s}, {@code 1h30m}, {@code 250ms}, {@code 4m59s}. */
+/** Parses and formats human-readable durations such as {@code 300s}, {@code 1h30m} and {@code 250ms}. */
 public final class HumanDuration {
     private static final Pattern FORM = Pattern.compile(
             "(?:(\\d{1,10}) ?d)? ?(?:(\\d{1,10}) ?h)? ?(?:(\\d{1,10}) ?m(?:in)?)? ?"
@@ -18,14 +18,14 @@ public final class HumanDuration {
             Duration.ofMinutes(1),
             Duration.ofSeconds(1),
             Duration.ofMillis(1));
-    private static final Duration TENTHS_BELOW = Duration.ofSeconds(10); // a lease of 4.3 s is not one of 4 s
+    private static final Duration TENTHS_BELOW = Duration.ofSeconds(10); // tenths matter for short leases
 
     private HumanDuration() {}
 
     /**
-     * Reads a duration, by the rules of a node's configuration; the table of tests is one.
+     * Parses a duration with the same syntax as the node configuration. Both parsers are tested against the same table.
      *
-     * @throws IllegalArgumentException naming the value and what was expected
+     * @throws IllegalArgumentException if the text is not a valid duration
      */
     public static Duration parse(String text) {
         if (text.matches("[0-9]+")) {
@@ -45,7 +45,7 @@ public final class HumanDuration {
         return sum;
     }
 
-    /** Two units at most, the smaller cut off: {@code 2d3h}, {@code 1h5m}, {@code 4m59s}, {@code 4.3s}, {@code 320ms}. */
+    /** Formats a duration, truncated to at most two units: {@code 2d3h}, {@code 1h5m}, {@code 4m59s}, {@code 4.3s}, {@code 320ms}. */
     public static String format(Duration duration) {
         if (duration.isNegative()) {
             return '-' + format(duration.negated());

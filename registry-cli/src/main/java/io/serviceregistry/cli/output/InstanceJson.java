@@ -10,11 +10,11 @@ import io.serviceregistry.client.Probe;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** An instance as {@code discover} and {@code instance} print it. Every key is always there; what is not known is null. */
+/** Formats an instance as JSON for {@code discover} and {@code instance}. Every key is always present, and unknown values are null. */
 public final class InstanceJson {
     private InstanceJson() {}
 
-    /** The shape. */
+    /** Returns the JSON object for an instance. */
     public static ObjectNode of(Instance instance) {
         InstanceSpec spec = instance.spec();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -56,7 +56,7 @@ public final class InstanceJson {
         return endpoints;
     }
 
-    /** Its checks alone. */
+    /** Returns the JSON array of an instance's health checks. */
     public static ArrayNode checks(InstanceSpec spec) {
         ArrayNode checks = JsonNodeFactory.instance.arrayNode();
         for (Check check : spec.checks()) {

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Instances as people see them. */
+/** Formats instances as human-readable text. */
 public final class InstanceText {
     private static final int LABEL_WIDTH = 14;
 
     private InstanceText() {}
 
-    /** One line for each instance. */
+    /** Returns a table with one row per instance. */
     public static Table table(List<Instance> instances) {
         Table table = new Table("ID", "STATUS", "ENDPOINT", "ZONE", "WEIGHT", "TAGS", "LEASE", "REMAINING", "LAPSES");
         for (Instance instance : instances) {
@@ -37,7 +37,7 @@ public final class InstanceText {
         return table;
     }
 
-    /** Everything about one instance, a line for each thing, at a registry time. */
+    /** Returns the details of an instance, one field per line. Ages are relative to the registry time {@code nowMillis}. */
     public static List<String> details(Instance instance, long nowMillis, Style style) {
         List<String> lines = new ArrayList<>();
         lines.add(labelled("instance", instance.key().toString()));
@@ -88,7 +88,7 @@ public final class InstanceText {
         return lines;
     }
 
-    /** {@code lapses after 5m, removed 60s later}. */
+    /** Describes a lease policy, for example {@code expires after 5m without a renewal, is removed 1m later}. */
     public static String ttl(LeasePolicy lease) {
         if (lease.ttl() == null) {
             return "none: stays until it is deregistered";
@@ -100,7 +100,7 @@ public final class InstanceText {
                         : ", is removed " + HumanDuration.format(lease.removeAfter()) + " later");
     }
 
-    /** Which of lease, override, checks and report decided the status, in the order in which they do. */
+    /** Returns the cause of the effective status. In order of precedence: lease expiry, override, health checks, reported status. */
     private static String why(Instance instance) {
         if (instance.status() == EffectiveStatus.LAPSED) {
             return instance.held() ? ", held: answered as if healthy" : ", its holder is silent";

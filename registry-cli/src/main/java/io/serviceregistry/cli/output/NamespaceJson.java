@@ -6,11 +6,11 @@ import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.NamespaceSummary;
 import java.util.List;
 
-/** Namespaces as {@code namespaces} prints them. */
+/** Formats namespace summaries as JSON. */
 public final class NamespaceJson {
     private NamespaceJson() {}
 
-    /** The answer of {@code namespaces}. */
+    /** Returns the output of {@code namespaces}. */
     public static ObjectNode of(AnswerHeader header, List<NamespaceSummary> summaries) {
         ObjectNode json = ServiceJson.header(header);
         ArrayNode namespaces = json.putArray("namespaces");

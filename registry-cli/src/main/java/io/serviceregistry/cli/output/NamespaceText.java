@@ -4,11 +4,11 @@ import io.serviceregistry.cli.output.Table.Cell;
 import io.serviceregistry.client.NamespaceSummary;
 import java.util.List;
 
-/** Namespaces as people see them. */
+/** Formats namespace summaries as human-readable text. */
 public final class NamespaceText {
     private NamespaceText() {}
 
-    /** One line for each namespace. */
+    /** Returns a table with one row per namespace. */
     public static Table table(List<NamespaceSummary> namespaces) {
         Table table = new Table("NAMESPACE", "SERVICES", "NOT HEALTHY", "HELD", "HEALTHY", "TOTAL");
         for (NamespaceSummary each : namespaces) {

@@ -11,11 +11,11 @@ import io.serviceregistry.client.StateAgreement;
 import io.serviceregistry.client.TlsStatus;
 import java.util.Locale;
 
-/** Nodes as {@code cluster status} and {@code status} print them. */
+/** Formats the status of nodes as JSON for {@code cluster status} and {@code status}. */
 public final class NodeJson {
     private NodeJson() {}
 
-    /** The answer of {@code cluster status}: the state of a member that did not answer is null. */
+    /** Returns the output of {@code cluster status}. The state fields of a member that did not respond are null. */
     public static ObjectNode of(ClusterReport report) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("leader", report.leader().orElse(null));
@@ -61,7 +61,7 @@ public final class NodeJson {
         one.put("supported_feature_level", status == null ? null : status.supportedFeatureLevel());
     }
 
-    /** What one node says of itself, in the answer of {@code status}. */
+    /** Returns the entry of one node in the output of {@code status}. */
     public static ObjectNode of(String address, NodeStatus status) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("address", address);
@@ -110,7 +110,7 @@ public final class NodeJson {
         return json;
     }
 
-    /** A node that did not answer, in the answer of {@code status}. */
+    /** Returns the entry of a node that did not respond, in the output of {@code status}. */
     public static ObjectNode silent(String address, String error) {
         return JsonNodeFactory.instance
                 .objectNode()
@@ -119,7 +119,7 @@ public final class NodeJson {
                 .put("error", error);
     }
 
-    /** The expiry is no {@code ..._at_millis}: those are registry time. */
+    /** Formats the TLS status. The expiry key has no {@code _at_millis} suffix, because that suffix is reserved for registry time. */
     private static ObjectNode tls(TlsStatus tls) {
         return JsonNodeFactory.instance
                 .objectNode()

@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** What nodes say of themselves, as people see it. */
+/** Formats the status that nodes report about themselves as human-readable text. */
 public final class NodeText {
     private NodeText() {}
 
-    /** One line for each address; those that did not answer are not ready. */
+    /** Returns a table with one row per address. A node that did not respond is shown as not ready. */
     public static Table table(List<String> addresses, Map<String, NodeStatus> answers, Set<String> refusing) {
         Table table = new Table(
                 "ADDRESS",
@@ -64,7 +64,7 @@ public final class NodeText {
         return table;
     }
 
-    /** The feature level that is in use, and the one that the node understands when that is a higher one. */
+    /** Returns a cell with the active feature level, followed by the node's highest supported level if that is higher. */
     static Cell level(NodeStatus status) {
         return status.supportedFeatureLevel() > status.featureLevel()
                 ? new Cell(status.featureLevel() + " of " + status.supportedFeatureLevel(), Tone.ATTENTION)

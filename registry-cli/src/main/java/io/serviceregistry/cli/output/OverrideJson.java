@@ -9,11 +9,11 @@ import io.serviceregistry.client.StatusOverride;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Overrides as {@code override list} and instances print them. */
+/** Formats status overrides as JSON, for {@code override list} and as part of an instance. */
 public final class OverrideJson {
     private OverrideJson() {}
 
-    /** The answer of {@code override list}. */
+    /** Returns the output of {@code override list}. */
     public static ObjectNode of(AnswerHeader header, List<StatusOverride> overrides) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("revision", header.revision());
@@ -25,7 +25,7 @@ public final class OverrideJson {
         return json;
     }
 
-    /** One override; null when there is none. */
+    /** Returns the JSON object for an override, or null if the override is null. */
     static @Nullable ObjectNode of(@Nullable StatusOverride override) {
         if (override == null) {
             return null;
@@ -39,7 +39,7 @@ public final class OverrideJson {
         return json;
     }
 
-    /** What it is on: a kind, and the names that the kind has. */
+    /** Returns the JSON object for the scope of an override: its kind, and the names that identify it. */
     static ObjectNode scope(OverrideScope scope) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         if (scope instanceof OverrideScope.OfService on) {

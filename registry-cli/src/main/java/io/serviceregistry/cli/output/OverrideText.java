@@ -8,11 +8,11 @@ import io.serviceregistry.client.StatusOverride;
 import java.time.Duration;
 import java.util.List;
 
-/** Overrides as people see them. */
+/** Formats status overrides as human-readable text. */
 public final class OverrideText {
     private OverrideText() {}
 
-    /** One line for each override. */
+    /** Returns a table with one row per override. */
     public static Table table(List<StatusOverride> overrides, long registryTimeMillis) {
         Table table = new Table("SCOPE", "STATUS", "OWNER", "ENDS", "REASON");
         for (StatusOverride override : overrides) {
@@ -26,7 +26,7 @@ public final class OverrideText {
         return table;
     }
 
-    /** What was set, and that nobody is there when that is so: most often a name was mistyped. */
+    /** Returns the message that confirms an override. It warns if the scope has no instances, which usually indicates a typo. */
     public static String set(OverrideRequest request, OverrideAnswer answer) {
         String done = "Override of " + request.scope() + ": " + request.status()
                 + (request.expiresAfter() == null ? "" : " for " + HumanDuration.format(request.expiresAfter()))
@@ -36,7 +36,7 @@ public final class OverrideText {
                 : done;
     }
 
-    /** What the override of an instance says. */
+    /** Returns a one-line description of the override that applies to an instance. */
     static String line(StatusOverride override) {
         StringBuilder text = new StringBuilder(override.status().name());
         if (!(override.scope() instanceof OverrideScope.OfInstance)) {

@@ -5,18 +5,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Text of others within a line of ours: what would break the line, steer the terminal or not be seen is shown by an escape. */
+/** Escapes line breaks, control characters and invisible characters in untrusted text before it is printed. */
 public final class Printable {
     private static final Pattern ESCAPED = Pattern.compile("[\\p{C}\\p{Z}&&[^ ]]");
 
     private Printable() {}
 
-    /** The text, on one line. */
+    /** Returns the text as a single line that is safe to print to a terminal. */
     public static String of(String text) {
         return ESCAPED.matcher(text).replaceAll(found -> Matcher.quoteReplacement(escape(found.group())));
     }
 
-    /** Returns JSON on one line, with the same characters escaped. A parser reads the same values from it. */
+    /** Returns the JSON as a single line that is safe to print to a terminal. Escaping does not change the parsed values. */
     public static String json(JsonNode json) {
         return ESCAPED.matcher(json.toString())
                 .replaceAll(found ->

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * How far something long is: on a terminal a line that is written over in place, elsewhere a line a second at most. What is over
- * sooner says nothing there. Used by one thread at a time; closed when it is over, or has failed.
+ * Shows the progress of a long operation. On a terminal it overwrites one line; otherwise it prints at most one byte count per second, and
+ * none for shorter operations. Not thread-safe. Must be closed when the operation completes or fails.
  */
 public final class ProgressLine implements AutoCloseable {
     private static final long LIVE_NANOS = Duration.ofMillis(100).toNanos();
@@ -20,15 +20,15 @@ public final class ProgressLine implements AutoCloseable {
     private final long begunNanos;
     private long saidNanos;
 
-    /** Of something that begins now. */
+    /** Creates a progress line for an operation that starts now. */
     public ProgressLine(Terminal terminal, Clock clock) {
         this(terminal, clock, false);
     }
 
     /**
-     * Of something that begins now.
+     * Creates a progress line for an operation that starts now.
      *
-     * @param silent whether nobody is to hear of it
+     * @param silent whether to suppress all output
      */
     public ProgressLine(Terminal terminal, Clock clock, boolean silent) {
         this.terminal = terminal;
@@ -38,14 +38,14 @@ public final class ProgressLine implements AutoCloseable {
         this.saidNanos = begunNanos;
     }
 
-    /** So many bytes are done, of nobody knows how many. */
+    /** Reports the number of bytes processed when the total is unknown. */
     public void bytes(String what, long done) {
         if (isDue()) {
             say(what + ": " + kibibytes(done) + " KiB" + pace(done));
         }
     }
 
-    /** So many bytes are done, of so many. */
+    /** Reports the number of bytes processed out of a known total. */
     public void bytes(String what, long done, long all) {
         if (isDue()) {
             long percent = all == 0 ? 100 : done * 100 / all;
@@ -54,7 +54,7 @@ public final class ProgressLine implements AutoCloseable {
         }
     }
 
-    /** What is done now, of which nobody knows how long it takes. Said whenever it is another step. */
+    /** Reports the start of a step of unknown duration. Steps are not rate-limited. */
     public void step(String what) {
         say(what);
     }
@@ -89,7 +89,7 @@ public final class ProgressLine implements AutoCloseable {
         return String.format(Locale.ROOT, "%,d", bytes / KIBIBYTE);
     }
 
-    /** Takes the line in place away. */
+    /** Erases the progress line from the terminal. */
     @Override
     public void close() {
         terminal.endLine();

@@ -8,11 +8,11 @@ import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceSummary;
 import java.util.List;
 
-/** Services as {@code discover} and {@code services} print them. */
+/** Formats the results of {@code discover} and {@code services} as JSON. */
 public final class ServiceJson {
     private ServiceJson() {}
 
-    /** The answer of {@code discover}. {@code empty_reason} is there when, and only when, none matches. */
+    /** Returns the output of {@code discover}. The key {@code empty_reason} is present if and only if no instance matches. */
     public static ObjectNode of(String namespace, ServiceInstances found) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("service", found.service());
@@ -29,7 +29,7 @@ public final class ServiceJson {
         return json;
     }
 
-    /** The answer of {@code services}. */
+    /** Returns the output of {@code services}. */
     public static ObjectNode of(String namespace, AnswerHeader header, List<ServiceSummary> summaries) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("namespace", namespace);
@@ -48,7 +48,7 @@ public final class ServiceJson {
         return json;
     }
 
-    /** An object that begins with where and when it is from. */
+    /** Returns a new JSON object with the revision, log index, node and age from a response header. */
     static ObjectNode header(AnswerHeader header) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         putHeader(json, header);

@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Services as people see them. */
+/** Formats the results of {@code discover} and {@code services} as human-readable text. */
 public final class ServiceText {
     private ServiceText() {}
 
-    /** What was read: the revision, how many of how many, who answered. */
+    /** Returns the footer of an instance list: the revision, the instance counts, the responding node and any warnings. */
     public static String footer(ServiceInstances found) {
         StringBuilder line = new StringBuilder();
         line.append("revision ").append(found.header().revision());
@@ -37,12 +37,12 @@ public final class ServiceText {
         return line.toString();
     }
 
-    /** The node that responded, with a warning if the age of its state is unknown. */
+    /** Returns the id of the responding node, with a warning if the age of its state is unknown. */
     public static String source(AnswerHeader header) {
         return header.nodeId() + (header.isAgeUnknown() ? ", of UNKNOWN AGE (restarted without a majority)" : "");
     }
 
-    /** The sentence that stands for an empty list. */
+    /** Returns the message that explains why an instance list is empty. */
     public static String whyEmpty(ServiceInstances found) {
         EmptyReason reason = found.emptyReason();
         if (reason == null) {
@@ -58,7 +58,7 @@ public final class ServiceText {
         return "No instances of " + found.service() + ": " + why + ".";
     }
 
-    /** One line for each service. */
+    /** Returns a table with one row per service. */
     public static Table services(List<ServiceSummary> services) {
         Table table = new Table("SERVICE", "HEALTHY", "TOTAL", "STATUS", "REVISION");
         for (ServiceSummary service : services) {

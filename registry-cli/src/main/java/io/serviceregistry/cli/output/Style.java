@@ -1,15 +1,15 @@
 package io.serviceregistry.cli.output;
 
-/** Whether tones become colours. */
+/** Whether terminal output uses ANSI colors. */
 public enum Style {
-    /** For files, pipes and {@code NO_COLOR}. */
+    /** No colors. Used for files and pipes, and if {@code NO_COLOR} is set. */
     PLAIN,
-    /** For terminals. */
+    /** ANSI colors. Used for terminals. */
     COLOURED;
 
     private static final String RESET = "\u001b[0m";
 
-    /** The text in its tone. */
+    /** Returns the text wrapped in the ANSI codes of the tone, or unchanged if colors are disabled. */
     public String paint(Tone tone, String text) {
         return this == PLAIN || tone == Tone.PLAIN || text.isEmpty() ? text : tone.code() + text + RESET;
     }

@@ -3,19 +3,19 @@ package io.serviceregistry.cli.output;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows in aligned columns under a header. A cell may be coloured: that does not count for its width. */
+/** A text table with a header and aligned columns. Color codes do not count towards the width of a cell. */
 public final class Table {
     private static final String GAP = "  ";
 
     private final List<String> headers;
     private final List<List<Cell>> rows = new ArrayList<>();
 
-    /** A table with these headers and no rows. */
+    /** Creates an empty table with the given column headers. */
     public Table(String... headers) {
         this.headers = List.of(headers);
     }
 
-    /** One more row; as many cells as there are headers. */
+    /** Adds a row, which must have one cell per column. */
     public Table row(Cell... cells) {
         if (cells.length != headers.size()) {
             throw new IllegalArgumentException("cells: " + cells.length + " (expected: " + headers.size() + ')');
@@ -24,7 +24,7 @@ public final class Table {
         return this;
     }
 
-    /** One more row of plain cells. */
+    /** Adds a row of uncolored cells. */
     public Table row(String... cells) {
         Cell[] plain = new Cell[cells.length];
         for (int i = 0; i < cells.length; i++) {
@@ -33,7 +33,7 @@ public final class Table {
         return row(plain);
     }
 
-    /** The lines, header first, without spaces at their ends. */
+    /** Renders the table, header first, without trailing spaces. */
     public List<String> lines(Style style) {
         int[] widths = new int[headers.size()];
         for (int column = 0; column < widths.length; column++) {
@@ -63,17 +63,17 @@ public final class Table {
     }
 
     /**
-     * One field of a row.
+     * A cell of a table row.
      *
-     * @param text what it says
-     * @param tone how a terminal shows it
+     * @param text the content, in which control characters are escaped
+     * @param tone the color or emphasis on a terminal
      */
     public record Cell(String text, Tone tone) {
         public Cell {
             text = Printable.of(text);
         }
 
-        /** A plain cell. */
+        /** Returns an uncolored cell. */
         public static Cell of(String text) {
             return new Cell(text, Tone.PLAIN);
         }

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where everything is printed: answers to standard output, progress and errors to standard error, so that a pipe gets
- * answers only. The one class that knows {@code System.out}.
+ * Prints results to standard output, and progress and errors to standard error, so that a pipe receives only results. This is the only
+ * class that uses {@code System.out}.
  */
 public final class Terminal {
-    /** Back to the start of the line, and all of it taken away. */
+    /** ANSI sequence that moves the cursor to the start of the line and erases the line. */
     private static final String NEW_START = "\r\u001b[K";
 
     private final PrintStream out;
@@ -19,15 +19,15 @@ public final class Terminal {
     private final boolean live;
     private boolean lineInPlace;
 
-    /** A terminal that prints to the given streams, line after line. */
+    /** Creates a terminal that prints to the given streams and never overwrites a line. */
     public Terminal(PrintStream out, PrintStream err, Style style) {
         this(out, err, style, false);
     }
 
     /**
-     * A terminal that prints to the given streams.
+     * Creates a terminal that prints to the given streams.
      *
-     * @param live whether a person looks at the second, and a line there can be written over
+     * @param live whether {@code err} is an interactive terminal on which a line can be overwritten
      */
     public Terminal(PrintStream out, PrintStream err, Style style, boolean live) {
         this.out = out;
@@ -37,11 +37,11 @@ public final class Terminal {
     }
 
     /**
-     * The process's own streams.
+     * Returns a terminal for the standard streams of this process.
      *
-     * @param isTty whether a person looks at standard output; the JVM's own answer to that differs between releases
-     * @param isErrorTty the same of standard error
-     * @param environment may ask for {@code NO_COLOR}
+     * @param isTty whether standard output is a terminal; passed in because the JVM's detection differs between Java versions
+     * @param isErrorTty whether standard error is a terminal
+     * @param environment the environment variables, of which {@code NO_COLOR} and {@code TERM} are read
      */
     public static Terminal ofProcess(boolean isTty, boolean isErrorTty, Map<String, String> environment) {
         boolean capable = !"dumb".equals(environment.get("TERM"));
@@ -54,47 +54,47 @@ public final class Terminal {
                 isErrorTty && capable);
     }
 
-    /** How to colour what goes here. */
+    /** Returns whether standard output uses colors. */
     public Style style() {
         return style;
     }
 
-    /** Prints a line of an answer. */
+    /** Prints a line of a result to standard output. */
     public void answer(String line) {
         endLine();
         out.println(line);
     }
 
-    /** Prints an answer of several lines. */
+    /** Prints the lines of a result to standard output. */
     public void answer(List<String> lines) {
         endLine();
         lines.forEach(out::println);
     }
 
-    /** Prints a table. */
+    /** Prints a table to standard output. */
     public void answer(Table table) {
         answer(table.lines(style));
     }
 
-    /** Prints a line of progress or of an error. */
+    /** Prints a progress or error message to standard error. */
     public void notice(String line) {
         endLine();
         err.println(line);
     }
 
-    /** Whether {@link #overwrite} is of use. */
+    /** Returns whether standard error is an interactive terminal that supports {@link #overwrite}. */
     boolean isLive() {
         return live;
     }
 
-    /** Prints progress in place of what was printed so before. */
+    /** Prints a progress line that replaces the previous one. */
     void overwrite(String line) {
         err.print(NEW_START + line);
         err.flush();
         lineInPlace = true;
     }
 
-    /** Takes away what was printed in place. */
+    /** Erases the progress line, if one is shown. */
     void endLine() {
         if (lineInPlace) {
             err.print(NEW_START);
@@ -103,7 +103,7 @@ public final class Terminal {
         }
     }
 
-    /** Prints where an exception came from, for those who asked for it. */
+    /** Prints the stack trace of an exception to standard error, for {@code --verbose}. */
     public void trace(Throwable thrown) {
         endLine();
         thrown.printStackTrace(err);

@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** How a cluster uses TLS, as people see it. */
+/** Formats the TLS status of a cluster as human-readable text. */
 public final class TlsText {
-    private static final Duration SOON = Duration.ofDays(14); // outlasts a holiday
+    private static final Duration SOON = Duration.ofDays(14); // long enough to outlast a vacation
 
     private TlsText() {}
 
-    /** Modes and days left, then warnings; nothing for plaintext on loopback. */
+    /** Returns each node's TLS mode and days until certificate expiry, then any warnings. Empty if all use plaintext on loopback only. */
     public static List<String> lines(ClusterReport report, Instant now, Style style) {
         Map<String, TlsStatus> nodes = new LinkedHashMap<>();
         for (MemberReport member : report.members()) {

@@ -1,16 +1,16 @@
 package io.serviceregistry.cli.output;
 
-/** What a colour stands for. Colour repeats what the words say, it never adds to it. */
+/** The meaning of a color in terminal output. Color only reinforces the text, and never carries information of its own. */
 public enum Tone {
-    /** Nothing special. */
+    /** Normal text. */
     PLAIN(""),
-    /** All is well. */
+    /** A healthy state, shown in green. */
     GOOD("\u001b[32m"),
-    /** Needs a look. */
+    /** A warning, shown in yellow. */
     ATTENTION("\u001b[33m"),
-    /** Broken. */
+    /** A failure, shown in red. */
     BAD("\u001b[31m"),
-    /** Stands out. */
+    /** Emphasis, shown in bold. */
     STRONG("\u001b[1m");
 
     private final String code;

@@ -10,11 +10,11 @@ import io.serviceregistry.client.WatchedInstances;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a watch sees, an object a line: {@code {"synced": ...}}, then {@code {"event": ...}}. */
+/** Formats the output of {@code watch} as one JSON object per line: {@code {"synced": ...}}, then {@code {"event": ...}}. */
 public final class WatchJson {
     private WatchJson() {}
 
-    /** All there is. */
+    /** Returns the {@code synced} object, which contains all watched instances. */
     public static ObjectNode synced(WatchedInstances watched) {
         ObjectNode line = JsonNodeFactory.instance.objectNode();
         ObjectNode synced = line.putObject("synced");
@@ -24,7 +24,7 @@ public final class WatchJson {
         return line;
     }
 
-    /** What happened. */
+    /** Returns one {@code event} object per change. */
     public static List<ObjectNode> changes(InstanceChanges changes) {
         List<ObjectNode> lines = new ArrayList<>();
         for (InstanceEvent event : changes.events()) {

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a watch sees, for people: a line for each instance and each event. */
+/** Formats the output of {@code watch} as human-readable text, with one line per instance or event. */
 public final class WatchText {
     private static final int KIND_WIDTH = 8;
 
     private WatchText() {}
 
-    /** All there is, and at which revision. */
+    /** Returns one line per watched instance, followed by a line with their count and the revision. */
     public static List<String> synced(WatchedInstances watched, Style style) {
         List<String> lines = new ArrayList<>();
         watched.all().forEach(instance -> lines.add(line("is", instance, style)));
@@ -28,7 +28,7 @@ public final class WatchText {
         return lines;
     }
 
-    /** What happened. */
+    /** Returns one line per change, preceded by the revision range if the changes were coalesced. */
     public static List<String> changes(InstanceChanges changes, Style style) {
         List<String> lines = new ArrayList<>();
         if (changes.coalesced()) {

@@ -7,11 +7,11 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.OverrideScope;
 import java.time.Duration;
 
-/** What the commands that change something print. */
+/** Builds the JSON output of commands that modify the registry. */
 public final class WriteJson {
     private WriteJson() {}
 
-    /** The answer of {@code register}. */
+    /** Returns the output of {@code register}. */
     public static ObjectNode registered(InstanceSpec spec, long leaseId, long revision) {
         Duration ttl = spec.lease().ttl();
         return of(spec.key())
@@ -20,7 +20,7 @@ public final class WriteJson {
                 .put("ttl_millis", ttl == null ? null : ttl.toMillis());
     }
 
-    /** The instance that was changed; the caller adds how. */
+    /** Returns an object that identifies the modified instance. The caller adds the result fields. */
     public static ObjectNode of(InstanceKey key) {
         return JsonNodeFactory.instance
                 .objectNode()
@@ -29,14 +29,14 @@ public final class WriteJson {
                 .put("instance_id", key.instanceId());
     }
 
-    /** The instance, the service or the zone that was changed; the caller adds how. */
+    /** Returns an object that identifies the modified instance, service or zone. The caller adds the result fields. */
     public static ObjectNode of(OverrideScope scope) {
         ObjectNode json = OverrideJson.scope(scope);
-        json.remove("kind"); // the names say it
+        json.remove("kind"); // implied by the remaining keys
         return json;
     }
 
-    /** Something that was changed and is not an instance; the caller adds what. */
+    /** Returns an empty JSON object for the caller to fill. */
     public static ObjectNode empty() {
         return JsonNodeFactory.instance.objectNode();
     }

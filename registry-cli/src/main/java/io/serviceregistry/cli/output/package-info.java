@@ -1,8 +1,4 @@
-/**
- * What people and scripts see: tables, durations and colours for the former, documented JSON for the latter.
- *
- * <p>The shapes of the JSON are a contract, written down in {@code docs/cli.md}: keys are added, never renamed.
- */
+/** Terminal output: printing, tables, colors, durations and progress. The subpackages format results as text and as JSON. */
 @NullMarked
 package io.serviceregistry.cli.output;
 

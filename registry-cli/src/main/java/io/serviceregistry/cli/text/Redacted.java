@@ -2,14 +2,14 @@ package io.serviceregistry.cli.text;
 
 import java.util.regex.Pattern;
 
-/** Masks secrets in user input that a message repeats. The input may be malformed, so it is not parsed. */
+/** Masks secrets in user input that is quoted in a message. Works without parsing the input, which may be malformed. */
 public final class Redacted {
     private static final Pattern TOKEN = Pattern.compile("(reg_[\\w.-]{1,64}_)[0-9a-f]{64}");
     private static final Pattern JWT = Pattern.compile("\\beyJ[\\w-]++\\.eyJ[\\w.-]++");
 
     private Redacted() {}
 
-    /** Masks the credentials and the query of a URL, and tokens. */
+    /** Returns the value with tokens, URL credentials and the URL query masked. */
     public static String of(String value) {
         int at = value.lastIndexOf('@');
         int slashes = value.indexOf("//");
@@ -20,12 +20,12 @@ public final class Redacted {
         return tokens(query >= 0 && masked.indexOf('=', query) > 0 ? masked.substring(0, query) + "?..." : masked);
     }
 
-    /** Cuts off the value that became part of a key because the space after its colon is missing. */
+    /** Returns a key or option name without the value that is attached to it by a colon or an equals sign. */
     public static String key(String key) {
         return of(key.replaceFirst("(?s)([:=]).+", "$1..."));
     }
 
-    /** Masks tokens and the credentials of URLs in a whole message. */
+    /** Returns the message with tokens and URL credentials masked. */
     public static String message(String message) {
         return tokens(message.replaceAll("://\\S{1,2048}@", "://...@"));
     }

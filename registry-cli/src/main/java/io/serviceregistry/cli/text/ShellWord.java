@@ -2,18 +2,18 @@ package io.serviceregistry.cli.text;
 
 import java.util.regex.Pattern;
 
-/** Text for a shell of POSIX. */
+/** Quotes text as a single word for a POSIX shell. */
 public final class ShellWord {
     private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_@%+:,./-]+");
 
     private ShellWord() {}
 
-    /** As one word, with quotes only where it needs them. */
+    /** Returns the text as one shell word, quoted only if it contains special characters. */
     public static String forPeople(Object text) {
         return PLAIN.matcher(text.toString()).matches() ? text.toString() : of(text);
     }
 
-    /** As one word, whatever is in it. */
+    /** Returns the text as one single-quoted shell word. */
     public static String of(Object text) {
         return '\'' + text.toString().replace("'", "'\\''") + '\'';
     }

@@ -9,16 +9,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads text as a node reads its configuration: UTF-8, or UTF-16 with the mark that editors on Windows put before it. */
+/** Reads text files in the encodings that the node configuration accepts: UTF-8, or UTF-16 with a byte order mark. */
 public final class TextFile {
-    private static final int MAX_BYTES = 3 << 20; // the parser of YAML takes no more
+    private static final int MAX_BYTES = 3 << 20; // the YAML parser's input limit
 
     private TextFile() {}
 
     /**
-     * The text, without a mark.
+     * Returns the content of the file without its byte order mark.
      *
-     * @throws IOException also when it is too large, or in another encoding, with the line that shows it
+     * @throws IOException if the file is unreadable, too large, or in another encoding, in which case the message names the line
      */
     public static String read(Path file) throws IOException {
         ByteBuffer bytes;
@@ -33,7 +33,8 @@ public final class TextFile {
         CharBuffer decoded = CharBuffer.allocate(bytes.limit());
         boolean broken = charset.newDecoder().decode(bytes, decoded, true).isError();
         String text = decoded.flip().toString();
-        int wrongAt = broken ? text.length() : text.indexOf('\0'); // UTF-16 without its mark is full of these
+        // NUL characters indicate UTF-16 without a byte order mark
+        int wrongAt = broken ? text.length() : text.indexOf('\0');
         if (wrongAt >= 0) {
             int line = text.substring(0, wrongAt).split("\\R", -1).length;
             throw new IOException("line " + line + " is not " + charset + " (expected: a file saved as UTF-8)");

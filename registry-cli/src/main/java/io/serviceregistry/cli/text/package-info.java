@@ -1,4 +1,4 @@
-/** Files that people edit, and words for their shells. */
+/** Text handling for user input: reading hand-edited files, shell quoting, and redaction of secrets. */
 @NullMarked
 package io.serviceregistry.cli.text;
 

@@ -3,18 +3,18 @@ package io.serviceregistry.cli.time;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Time and waiting, so that a test can do without either. */
+/** A source of time and of sleeping, which tests can replace. */
 public interface Clock {
-    /** A monotonic number of nanoseconds, comparable only within this process. */
+    /** Returns a monotonic time in nanoseconds, comparable only within this process. */
     long monotonicNanos();
 
-    /** Wall time, for the dates of certificates. */
+    /** Returns the wall-clock time, for certificate validity and timestamps. */
     Instant now();
 
     /**
-     * Waits.
+     * Sleeps for the given duration.
      *
-     * @throws InterruptedException when the thread is told to stop waiting
+     * @throws InterruptedException if the thread is interrupted
      */
     void pause(Duration duration) throws InterruptedException;
 }

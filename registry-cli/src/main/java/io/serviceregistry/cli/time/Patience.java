@@ -3,7 +3,7 @@ package io.serviceregistry.cli.time;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** How long a command waits for something to come true. */
+/** A timeout and a polling interval for waiting until a condition is met. */
 public final class Patience {
     private final Clock clock;
     private final Duration limit;
@@ -17,22 +17,22 @@ public final class Patience {
         this.startedNanos = clock.monotonicNanos();
     }
 
-    /** Patience that begins now. */
+    /** Returns a deadline whose timeout starts now. */
     public static Patience of(Clock clock, Duration limit, Duration interval) {
         return new Patience(clock, limit, interval);
     }
 
-    /** The time since it began. */
+    /** Returns the time since this deadline was created. */
     public Duration elapsed() {
         return Duration.ofNanos(clock.monotonicNanos() - startedNanos);
     }
 
-    /** Returns the time until the limit; negative once it has passed. */
+    /** Returns the time until the deadline, which is negative once the deadline has passed. */
     public Duration remaining() {
         return limit.minus(elapsed());
     }
 
-    /** Waits until the condition holds; false when the limit was reached first. It is asked at least once. */
+    /** Polls the condition, at least once, until it is true. Returns false if the deadline passes first or the thread is interrupted. */
     public boolean await(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             if (!pause()) {
@@ -42,7 +42,7 @@ public final class Patience {
         return true;
     }
 
-    /** Waits a little; false at once when the limit is reached. */
+    /** Sleeps for one polling interval and returns true. Returns false if the deadline has already passed or the thread is interrupted. */
     public boolean pause() {
         if (elapsed().compareTo(limit) >= 0) {
             return false;

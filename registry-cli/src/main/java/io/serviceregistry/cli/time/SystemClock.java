@@ -3,7 +3,7 @@ package io.serviceregistry.cli.time;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The machine's clock. */
+/** The real system clock. */
 public final class SystemClock implements Clock {
     @Override
     public long monotonicNanos() {

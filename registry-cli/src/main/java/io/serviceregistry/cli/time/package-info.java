@@ -1,6 +1,4 @@
-/**
- * The only reader of the machine's clock, and waiting with a limit.
- */
+/** Clock access and polling with a timeout. No other package of {@code registryctl} reads the system clock. */
 @NullMarked
 package io.serviceregistry.cli.time;
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tokens, certificates and grants as an operator makes them, at one real node. */
+/** Tests the token, certificate, grant and access commands against one real node. */
 @Timeout(180)
 class AccessCommandsClusterTest {
     private static final String ANA = " --token-file ana.token";
@@ -118,7 +118,7 @@ class AccessCommandsClusterTest {
         assertThat(run(2, line + token)).doesNotContain(token);
     }
 
-    /** What a command prints; {@code ~} is the folder. */
+    /** Runs a command, asserts its exit code, and returns its output. {@code ~} stands for the temporary directory. */
     private static String run(int exitCode, String line) {
         RecordingTerminal terminal = new RecordingTerminal();
         Map<String, String> environment = Map.of("REGISTRY_ADDRESSES", address, "REGISTRY_CA", "certs/ca.pem");

@@ -5,7 +5,7 @@ import io.serviceregistry.node.testkit.Fuzz.NoRefusal;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.TypeConversionException;
 
-/** Arguments with a form of their own are read, or refused as wrong arguments. */
+/** Fuzzes the option converters. Each must parse its input or reject it as a usage error. */
 class ArgumentsFuzzTest {
     @Test
     void durations() {

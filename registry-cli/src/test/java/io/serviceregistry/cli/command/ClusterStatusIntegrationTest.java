@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ClusterStatusIntegrationTest {
 
-    /** As on a machine with other work to do. */
+    /** Delays responses to simulate a busy machine. */
     private static final Executor SLOWLY = CompletableFuture.delayedExecutor(1_500, TimeUnit.MILLISECONDS);
 
     @TempDir
@@ -58,7 +58,7 @@ class ClusterStatusIntegrationTest {
             node.members(node);
             node.script(request -> {
                 if (asked.incrementAndGet() < 5) {
-                    return Status.FAILED_PRECONDITION.asRuntimeException(); // which the client does not try again
+                    return Status.FAILED_PRECONDITION.asRuntimeException(); // a status that the client does not retry
                 }
                 return node.obey(request);
             });

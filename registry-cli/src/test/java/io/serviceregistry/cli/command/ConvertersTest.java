@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
 
-/** From the words of a command line to what the client library takes. */
+/** Tests the conversion of command-line arguments to the types of the client library. */
 class ConvertersTest {
 
     @Test

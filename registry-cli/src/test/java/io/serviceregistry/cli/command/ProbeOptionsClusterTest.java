@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks as registryctl and the client define, report and show them, at one real node. */
+/** Tests defining, reporting and displaying health checks with registryctl and the client, against one real node. */
 @Timeout(180)
 class ProbeOptionsClusterTest {
     private static EmbeddedRegistry registry;

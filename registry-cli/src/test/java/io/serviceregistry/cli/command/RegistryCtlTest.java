@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The command line as a user meets it, as far as that goes without a registry. */
+/** Tests help texts, argument parsing and usage errors, none of which need a running registry. */
 class RegistryCtlTest {
 
     @TempDir
@@ -37,13 +37,13 @@ class RegistryCtlTest {
         }
     }
 
-    /** What a user copies from the help is understood. */
+    /** Every example in the help must parse, because users copy it. */
     @Test
     void everyHelpHasAnExample() {
         for (CommandSpec command : listed(program())) {
             String example = command.usageMessage().footer()[0];
             assertThat(example).startsWith("  " + command.qualifiedName()).hasSizeLessThan(80);
-            // As a shell splits it: only one has quotes.
+            // Split the example as a shell would. The pattern handles the quoted arguments, which have three words.
             String[] words = example.replaceAll("\"(\\S+) (\\S+) (\\S+)\"", "$1\u00a0$2\u00a0$3")
                     .strip()
                     .split(" ");
@@ -56,7 +56,7 @@ class RegistryCtlTest {
         return RegistryCtl.commandLine(surroundings());
     }
 
-    /** All commands below one; a list shows the first line of their descriptions. */
+    /** Returns all subcommands, recursively. The help lists each with the first line of its description. */
     private static List<CommandSpec> listed(CommandLine command) {
         return command.getSubcommands().values().stream()
                 .flatMap(below -> Stream.concat(Stream.of(below.getCommandSpec()), listed(below).stream()))
@@ -92,7 +92,7 @@ class RegistryCtlTest {
 
         @Test
         void includeAnArgumentThatIsNotUtf8() {
-            assertThat(run("backup", "verify", "M\uFFFDller")).isEqualTo(2); // as Java reads one from Latin-1
+            assertThat(run("backup", "verify", "M\uFFFDller")).isEqualTo(2); // how the JVM decodes a Latin-1 argument
             assertThat(terminal.err()).contains("'M\uFFFDller' is not UTF-8");
         }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Scripts that were written for a released {@code registryctl} work with this one: its commands, options and the keys of its JSON. */
+/** Checks backward compatibility for scripts: every command, option and JSON key of a released {@code registryctl} still exists. */
 class ReleasedCommandsClusterTest {
     @TempDir
     private Path directory;

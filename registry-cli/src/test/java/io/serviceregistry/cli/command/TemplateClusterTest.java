@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code registryctl template} before a real node. */
+/** Tests {@code registryctl template} against a real node. */
 class TemplateClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String IDS = "{{#service pay}}\r\n{{id}}\r\n{{/service}}\r\n";

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where the token of a secure local cluster goes. */
+/** Tests that the operator token of a secure local cluster is sent only to that cluster. */
 class TrustTest {
     @TempDir
     private Path folder;

@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The shapes of docs/cli.md, byte for byte: scripts depend on them. */
+/** Checks the JSON formats documented in docs/cli.md byte for byte, because scripts depend on them. */
 class JsonShapeTest {
 
     private static final String FULL_INSTANCE = """

@@ -24,34 +24,34 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Answers of a registry that was never asked. */
+/** Canned registry responses for tests that need no running node. */
 public final class Fixtures {
     private Fixtures() {}
 
-    /** Revision 9, log index 41, answered by n2, which follows n1. */
+    /** Returns a response header from follower n2 with leader n1, at revision 9 and log index 41. */
     public static AnswerHeader header() {
         return header("n2", NodeRole.FOLLOWER, "n1", 41, 9);
     }
 
-    /** A header. */
+    /** Returns a response header with the given values. */
     public static AnswerHeader header(String node, NodeRole role, String leader, long logIndex, long revision) {
         return new AnswerHeader("local", node, role, leader, "127.0.0.1:7401", revision, logIndex, 0, 120_000, null);
     }
 
-    /** All instances of payments that match: these. */
+    /** Returns a single-page discovery result for the service "payments". */
     public static ServiceInstances found(List<Instance> instances, @Nullable EmptyReason whyEmpty, int total) {
         return new ServiceInstances(
                 header(), "payments", instances, whyEmpty, false, total, instances.size(), false, "");
     }
 
-    /** A page of instances of payments. */
+    /** Returns one page of a discovery result for the service "payments". */
     public static ServiceInstances page(
             List<Instance> instances, int total, int matching, boolean spilledOver, String nextPageToken) {
         return new ServiceInstances(
                 header(), "payments", instances, null, false, total, matching, spilledOver, nextPageToken);
     }
 
-    /** An instance with a bit of everything, UP. */
+    /** Returns an instance in status UP that has endpoints, metadata, a tag and a health check. */
     public static Instance fullInstance() {
         return new Instance(
                 fullSpec(),
@@ -70,7 +70,7 @@ public final class Fixtures {
                 Duration.ofMillis(299_400));
     }
 
-    /** The same, taken out by an operator. */
+    /** Returns the instance of {@link #fullInstance} with a DRAINING status override. */
     public static Instance overriddenInstance() {
         return new Instance(
                 fullSpec(),
@@ -94,7 +94,7 @@ public final class Fixtures {
                 Duration.ofMillis(4_300));
     }
 
-    /** An instance with nothing but a name, lapsed. */
+    /** Returns an expired instance that has only a key. */
     public static Instance lapsedInstance(String id) {
         return new Instance(
                 InstanceSpec.of(InstanceKey.of("payments", id)),
@@ -126,12 +126,12 @@ public final class Fixtures {
                 new LeasePolicy(Duration.ofMinutes(5), Duration.ofSeconds(60)));
     }
 
-    /** What a node that serves says. */
+    /** Returns the status of a ready node. */
     public static NodeStatus status(String node, NodeRole role, String leader, long logIndex, String digest) {
         return status(node, role, leader, logIndex, digest, new StateAgreement(40, 40, List.of(), null));
     }
 
-    /** The same, with what it knows of how its state compares. */
+    /** Returns the status of a ready node with the given consistency check result. */
     public static NodeStatus status(
             String node, NodeRole role, String leader, long logIndex, String digest, StateAgreement agreement) {
         return new NodeStatus(
@@ -154,7 +154,7 @@ public final class Fixtures {
                 2);
     }
 
-    /** What a node says that knows no leader. */
+    /** Returns the status of a node that is not ready because it has no leader. */
     public static NodeStatus unreadyStatus(String node) {
         return new NodeStatus(
                 header(node, NodeRole.CANDIDATE, "", 41, 9),

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waiting moves this clock, and takes no time. */
+/** A fake clock on which sleeping advances the time and returns immediately. */
 public final class ManualClock implements Clock {
     private final boolean givesTurns;
     private long nanos;
@@ -18,7 +18,7 @@ public final class ManualClock implements Clock {
         this.givesTurns = givesTurns;
     }
 
-    /** One by which processes are waited for: they get their turn, in a fifth of the time. */
+    /** Returns a clock that also really sleeps for a fifth of each duration, so that child processes can make progress. */
     public static ManualClock besideProcesses() {
         return new ManualClock(true);
     }

@@ -10,26 +10,30 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Values for {@code --port-offset} whose ports no other test has, in this process or another. The ports lie above those of a cluster without
- * an offset, and below those of {@code FreePorts} and of the kernel. A process holds an offset by listening at the port before its first.
+ * Reserves {@code --port-offset} values whose ports no other test uses, in this or any other process. The ports are above those of a
+ * cluster without an offset, and below the ranges of {@code FreePorts} and the kernel. A process reserves an offset by listening on the
+ * port just below the offset's first port.
  */
 public final class PortOffsets {
-    /** The ports of a node are 100 apart, so ten clusters fit into a block of 400. The blocks 800 and 1200 hold the optional APIs. */
+    /**
+     * Start offsets of the port blocks. A node's ports are 100 apart, so ten clusters fit into a block of 400. The blocks 800 and 1200 are
+     * used by the optional APIs.
+     */
     private static final List<Integer> BLOCKS = List.of(400, 1_600, 2_000, 2_400);
 
-    /** Until the process ends. */
+    /** The sockets that reserve the offsets. They stay open until the process exits. */
     private static final List<ServerSocket> HELD = new ArrayList<>();
 
     private PortOffsets() {}
 
-    /** Another each time. */
+    /** Reserves and returns an unused offset. */
     public static int take() {
         return takeOneOf(BLOCKS.stream()
                 .flatMap(block -> IntStream.range(0, 10).mapToObj(i -> block + 10 * i))
                 .toList());
     }
 
-    /** Returns an offset for a cluster with {@code --all-apis}. */
+    /** Reserves and returns an offset for a cluster with {@code --all-apis}. */
     public static int takeForAllApis() {
         return takeOneOf(List.of(10, 20, 30, 40, 50));
     }
@@ -45,7 +49,7 @@ public final class PortOffsets {
                 }
                 return offset;
             } catch (IOException e) {
-                // somebody has it, or one of its ports
+                // The offset is reserved or one of its ports is in use, so try the next one.
             }
         }
         throw new IllegalStateException("none of " + offsets.size() + " port offsets is free");

@@ -6,17 +6,17 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** Keeps what was printed. */
+/** Captures standard output and standard error for assertions. */
 public final class RecordingTerminal {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-    /** The terminal to print to. */
+    /** Returns a non-interactive terminal whose output is captured. */
     public Terminal terminal() {
         return terminal(false);
     }
 
-    /** One where lines can be written over. */
+    /** Returns an interactive terminal, on which progress lines are overwritten. */
     public Terminal liveTerminal() {
         return terminal(true);
     }
@@ -29,12 +29,12 @@ public final class RecordingTerminal {
                 live);
     }
 
-    /** What went to standard output. */
+    /** Returns the captured standard output. */
     public String out() {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    /** What went to standard error. */
+    /** Returns the captured standard error. */
     public String err() {
         return err.toString(StandardCharsets.UTF_8);
     }

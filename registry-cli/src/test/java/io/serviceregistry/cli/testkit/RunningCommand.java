@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A command of {@code registryctl} on a thread of the test's JVM. */
+/** Runs a {@code registryctl} command on a background thread of the test JVM. */
 public final class RunningCommand implements AutoCloseable {
     private final RecordingTerminal printed = new RecordingTerminal();
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();

@@ -1,4 +1,4 @@
-/** What the tests of several packages share. */
+/** Fixtures and fakes shared by the tests of {@code registryctl}. */
 @NullMarked
 package io.serviceregistry.cli.testkit;
 
