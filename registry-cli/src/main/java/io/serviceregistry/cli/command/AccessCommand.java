@@ -14,14 +14,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code access} commands, which turn the enforcement of access control on and off. */
-@Command(name = "access", description = "Close the registry to callers without rights, or open it.")
+@Command(name = "access", description = "Enable or disable access control.")
 final class AccessCommand extends CommandGroup {
     /** Lists the recent callers that would be rejected if access control were enforced. */
     @Command(
             name = "check",
             description = {
-                "List the callers whom a closed registry refuses.",
-                "Exit code 1 when there is one, or when not all callers are known."
+                "List recent callers that access control would reject.",
+                "Exits with 1 if there are any, or if the list may be incomplete."
             })
     static final class Check implements Callable<Integer> {
         private final Session session;
@@ -44,11 +44,11 @@ final class AccessCommand extends CommandGroup {
     }
 
     /** Enforces access control (access mode {@code closed}). */
-    @Command(name = "close", description = "Ask all callers for rights from now on, unless 'access check' fails.")
+    @Command(name = "close", description = "Enforce access control, unless 'access check' fails.")
     static final class Close implements Callable<Integer> {
         private final Session session;
 
-        @Option(names = "--force", description = "Whoever may be refused.")
+        @Option(names = "--force", description = "Skip the check, even if callers will be rejected.")
         private boolean force;
 
         @Mixin
@@ -68,7 +68,8 @@ final class AccessCommand extends CommandGroup {
                         throw new CliException(
                                 ExitCode.FAILED,
                                 "ACCESS_CHECK_FAILED",
-                                "nothing was changed; calls count for the time of --within, and --force closes it all the same");
+                                "the access check failed, so nothing was changed; --within sets the period checked, and"
+                                        + " --force skips the check");
                     }
                 }
                 return set(session, client, AccessMode.CLOSED);
@@ -79,7 +80,11 @@ final class AccessCommand extends CommandGroup {
     /** Stops enforcing access control (access mode {@code open}). */
     @Command(
             name = "open",
-            description = "Let everybody do everything but manage rights. No node may have auth.mode: closed.")
+            description = {
+                "Stop enforcing access control.",
+                "Any caller may then do everything except manage permissions. Requires that no node is"
+                        + " configured with auth.mode: closed."
+            })
     static final class Open implements Callable<Integer> {
         private final Session session;
 
@@ -107,7 +112,7 @@ final class AccessCommand extends CommandGroup {
         String word = AccessText.word(mode);
         session.answer(
                 WriteJson.empty().put("access", word).put("revision", revision),
-                () -> session.terminal().answer("The registry is " + word + ": revision " + revision));
+                () -> session.terminal().answer("Access mode set to " + word + ": revision " + revision));
         return 0;
     }
 }

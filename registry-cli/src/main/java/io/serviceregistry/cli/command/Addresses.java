@@ -33,7 +33,7 @@ final class Addresses {
                 throw new CliException(
                         ExitCode.UNAVAILABLE,
                         "LOCAL_CLUSTER_STOPPED",
-                        "no node of the local cluster in " + cluster.root() + " runs: start it with '"
+                        "no node of the local cluster in " + cluster.root() + " is running: start it with '"
                                 + session.hint("cluster up") + "'");
             }
             return running;
@@ -65,7 +65,7 @@ final class Addresses {
                 .orElseThrow(() -> new CliException(
                         ExitCode.USAGE,
                         "NO_ADDRESS",
-                        "no registry to talk to: give --address HOST:PORT, set " + VARIABLE
+                        "no registry address: pass --address HOST:PORT, set " + VARIABLE
                                 + ", or start a local cluster with '" + session.hint("cluster up") + "'"));
     }
 }

@@ -11,9 +11,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "agent",
         description = {
-            "Register services that know nothing of the registry, and check them.",
-            "Stays until it is interrupted; then drains and deregisters. SIGUSR1 ends it for a restart: the instances stay registered for their TTL. SIGHUP ends it only at a terminal. Files, API and labels are described in"
-                    + " agent/reference.yaml, below cluster-config or a package's config."
+            "Run an agent that registers and health-checks other services.",
+            "The services need no registry client. The agent runs until it is interrupted, then"
+                    + " drains and deregisters its instances. On SIGUSR1 it exits for a restart and leaves them"
+                    + " registered until their TTL expires. SIGHUP stops it only if it runs in a terminal.",
+            "Service definitions, the API and Docker labels are documented in agent/reference.yaml,"
+                    + " in cluster-config or in the config directory of a package."
         })
 final class AgentCommand implements Callable<Integer> {
     private final Session session;
@@ -21,51 +24,52 @@ final class AgentCommand implements Callable<Integer> {
     @Option(
             names = "--config",
             paramLabel = "FILE_OR_FOLDER",
-            description = "Services and their checks; read again on change.")
+            description = "Service and health check definitions. Reloaded when they change.")
     @Nullable
     Path config;
 
-    @Option(names = "--validate", description = "Only read the files; exit code 2 if one has a mistake.")
+    @Option(names = "--validate", description = "Validate the definitions and exit. Exits with 2 if any is invalid.")
     boolean validate;
 
     @Option(
             names = "--drain",
             paramLabel = "DURATION",
-            description = "How long an instance is DRAINING before it is deregistered; default: 5s.")
+            description = "Time that an instance stays DRAINING before it is deregistered. Default: 5s.")
     Duration drain = Duration.ofSeconds(5);
 
     @Option(
             names = "--keep-leases",
-            description = "End on SIGTERM and SIGINT as on SIGUSR1, without draining or deregistering.")
+            description = "Treat SIGTERM and SIGINT like SIGUSR1: exit without draining or deregistering.")
     boolean keepLeases;
 
     @Option(
             names = "--state-file",
             paramLabel = "FILE",
-            description =
-                    "Carries check results, drains and the API's registrations over a restart that keeps the leases.")
+            description = "File that preserves check results, drain state and API registrations across a restart"
+                    + " that keeps the leases.")
     @Nullable
     Path stateFile;
 
     @Option(
             names = "--api-port",
             paramLabel = "PORT",
-            description =
-                    "Serve the API on 127.0.0.1; 0: any port. Callers act with the agent's rights. Default: no API.")
+            description = "Port of the agent API on 127.0.0.1, or 0 for any free port. API callers get the agent's"
+                    + " permissions. Default: disabled.")
     @Nullable
     Integer apiPort;
 
     @Option(
             names = "--api-token-file",
             paramLabel = "FILE",
-            description = "A secret that callers of the API must send as a bearer token; read at the start.")
+            description = "File with the bearer token that API callers must send. Read at startup.")
     @Nullable
     Path apiTokenFile;
 
     @Option(
             names = "--docker-socket",
             paramLabel = "PATH",
-            description = "Register this engine's containers that have the label registry.service. Default: none.")
+            description = "Socket of a Docker engine. Registers its containers that have the label"
+                    + " registry.service. Default: disabled.")
     @Nullable
     Path dockerSocket;
 

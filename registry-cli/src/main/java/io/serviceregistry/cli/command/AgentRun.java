@@ -59,7 +59,7 @@ final class AgentRun {
         if (files != null && options.validate) {
             return validate(files.definitions(), files.warnings());
         }
-        Signals.surviveHangUp(() -> say("SIGHUP changes nothing: files are read again whenever they change"));
+        Signals.surviveHangUp(() -> say("Ignoring SIGHUP: definition files are reloaded automatically"));
         Signals.handle("USR1", () -> restarting = true);
         // Must be set before the first DNS lookup. By default the JVM caches results for 30 s and failures for 10 s,
         // which is too long for short-lived containers.
@@ -184,7 +184,7 @@ final class AgentRun {
 
     private String summary(Definitions definitions) {
         return "Read " + options.config + "; instances: "
-                + definitions.instances().size() + ", mistakes: "
+                + definitions.instances().size() + ", errors: "
                 + definitions.mistakes().size();
     }
 
@@ -194,7 +194,7 @@ final class AgentRun {
         require(config != null || !options.validate, "--validate needs --config");
         require(
                 config != null || port != null || options.dockerSocket != null,
-                "name --config, --api-port or --docker-socket");
+                "specify --config, --api-port or --docker-socket");
         require(config == null || !config.toString().isEmpty(), "--config is empty (expected: a file or folder)");
         require(
                 config == null || Files.isRegularFile(config) || Files.isDirectory(config),
@@ -220,7 +220,7 @@ final class AgentRun {
                     "--api-token-file " + file + " (expected: one word of 16 or more ASCII characters)");
             if (token.matches("[\"'{].*|\\w*TOKEN=[^=].*")) {
                 say("warning: --api-token-file " + file
-                        + " has quotes, JSON or an assignment: callers must send all of its text");
+                        + " contains quotes, JSON or an assignment: callers must send its entire content as the token");
             }
             return token;
         } catch (IOException e) {

@@ -25,24 +25,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code backup} commands, which save, verify and restore backups of the registry. */
-@Command(name = "backup", description = "Back the registry up, and begin a new cluster with a backup.")
+@Command(name = "backup", description = "Save, verify and restore backups.")
 final class BackupCommand extends CommandGroup {
 
     /** Downloads a backup into a file. */
     @Command(
             name = "save",
             description = {
-                "Save the whole registry into a file that only you may read.",
-                "The file is there whole, verified and on the disk, or not at all. A node that is lost meanwhile, or",
-                "sends nothing for --timeout, is replaced by another, from the beginning."
+                "Save a backup of the registry to a file.",
+                "The file is readable only by you, and appears only once it is complete, verified and"
+                        + " fsynced. If a node fails or sends no data for --timeout, the download restarts from"
+                        + " another node."
             })
     static final class Save implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "FILE", description = "Where to.")
+        @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file to write.")
         private Path file = Path.of("");
 
-        @Option(names = "--force", description = "Replace a file that is there.")
+        @Option(names = "--force", description = "Overwrite the file if it exists.")
         private boolean force;
 
         @Mixin
@@ -75,13 +76,13 @@ final class BackupCommand extends CommandGroup {
     @Command(
             name = "verify",
             description = {
-                "Look whether a backup is whole. Needs no registry.",
-                "Exit code 1: it is damaged; 3: it is not there."
+                "Verify the integrity of a backup file.",
+                "Works offline. Exits with 1 if the file is corrupt, and with 3 if it does not exist."
             })
     static final class Verify implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "FILE", description = "The backup.")
+        @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file.")
         private Path file = Path.of("");
 
         Verify(Session session) {
@@ -93,7 +94,7 @@ final class BackupCommand extends CommandGroup {
             BackupSummary summary = verified(session, file);
             session.answer(
                     json(file, summary),
-                    () -> session.terminal().answer(file + " is whole: SHA-256 " + summary.sha256() + '.'));
+                    () -> session.terminal().answer(file + " is valid: SHA-256 " + summary.sha256() + '.'));
             return 0;
         }
     }
@@ -101,11 +102,11 @@ final class BackupCommand extends CommandGroup {
     /** Prints the metadata of a backup file. */
     @Command(
             name = "inspect",
-            description = "Show what a backup says of itself, once it was verified. Needs no registry.")
+            description = {"Verify a backup file and show its metadata.", "Works offline."})
     static final class Inspect implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "FILE", description = "The backup.")
+        @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file.")
         private Path file = Path.of("");
 
         Inspect(Session session) {
@@ -141,11 +142,10 @@ final class BackupCommand extends CommandGroup {
     @Command(
             name = "restore",
             description = {
-                "Make the data directory of a node that is to begin a new cluster with a backup.",
-                "Before its first start, and for every member with the same backup. The configuration must name a",
-                "cluster id other than that of the backup, and an empty data directory. Refused while a member of the"
-                        + " cluster that the",
-                "backup is of can be reached."
+                "Restore a backup into the data directory of a new cluster's node.",
+                "Run it for every member, with the same backup, before the first start. The configuration"
+                        + " must specify an empty data directory, and a cluster id that differs from the backup's."
+                        + " Fails if a member of the original cluster is reachable."
             })
     static final class Restore extends IntoDirectory {
         Restore(Session session) {
@@ -157,9 +157,10 @@ final class BackupCommand extends CommandGroup {
     @Command(
             name = "recover",
             description = {
-                "Replace the data of a stopped node by a backup of its own cluster, after the loss of a majority.",
-                "Run it for every member with the same backup, then start them. Configuration, certificates and tokens",
-                "stay. The former data is moved to before-recovery-N in the data directory."
+                "Replace a stopped node's data with a backup, after quorum loss.",
+                "The backup must be from the same cluster. Run it for every member, with the same backup,"
+                        + " then start the nodes. Configuration, certificates and tokens are kept. The previous"
+                        + " data is moved to before-recovery-N in the data directory."
             })
     static final class Recover extends IntoDirectory {
         Recover(Session session) {
@@ -172,14 +173,14 @@ final class BackupCommand extends CommandGroup {
         private final Session session;
         private final BiFunction<Path, Boolean, List<String>> arguments;
 
-        @Parameters(index = "0", paramLabel = "BACKUP", description = "The backup.")
+        @Parameters(index = "0", paramLabel = "BACKUP", description = "Path of the backup file.")
         private Path backup = Path.of("");
 
         @Option(
                 names = "--config",
                 required = true,
                 paramLabel = "NODE.yaml",
-                description = "The node's configuration.")
+                description = "Configuration file of the node.")
         private Path config = Path.of("");
 
         @Mixin
@@ -214,20 +215,21 @@ final class BackupCommand extends CommandGroup {
     @Command(
             name = "salvage",
             description = {
-                "Make a backup from the data directory of a stopped node, after the loss of a majority.",
-                "Does not change the directory. Reports the last term and index, and what may be missing."
+                "Create a backup from a stopped node's data, after quorum loss.",
+                "Does not modify the data directory. Reports the last term and log index, and which"
+                        + " writes may be missing."
             })
     static final class Salvage implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "FILE", description = "The new backup.")
+        @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file to write.")
         private Path file = Path.of("");
 
         @Option(
                 names = "--config",
                 required = true,
                 paramLabel = "NODE.yaml",
-                description = "The configuration of the surviving node.")
+                description = "Configuration file of the surviving node.")
         private Path config = Path.of("");
 
         Salvage(Session session) {
@@ -271,7 +273,7 @@ final class BackupCommand extends CommandGroup {
             long all = Files.size(file);
             return RegistryClient.verifyBackup(file, looked -> progress.bytes("verifying", looked, all));
         } catch (NoSuchFileException e) {
-            throw new CliException(ExitCode.NOT_FOUND, "NO_FILE", file + " is not there");
+            throw new CliException(ExitCode.NOT_FOUND, "NO_FILE", file + " does not exist");
         } catch (BackupDamagedException e) {
             throw new CliException(ExitCode.FAILED, "BACKUP_DAMAGED", String.valueOf(e.getMessage()));
         }

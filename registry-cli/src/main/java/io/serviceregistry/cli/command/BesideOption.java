@@ -7,7 +7,7 @@ final class BesideOption {
     @Option(
             names = "--beside-old",
             description =
-                    "Restore although members of the cluster that the backup is of can still be reached: to try one out.")
+                    "Restore even if members of the original cluster are reachable, for example to test a backup.")
     private boolean beside;
 
     boolean isAllowed() {

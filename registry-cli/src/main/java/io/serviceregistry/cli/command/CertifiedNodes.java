@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 /** Command-line arguments that specify the CA directory, and the nodes and hosts to issue certificates for. */
 final class CertifiedNodes {
-    @Parameters(index = "0", paramLabel = "DIR", description = "The folder of the CA.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
     private Path dir = Path.of("");
 
     @Parameters(
@@ -19,8 +19,8 @@ final class CertifiedNodes {
             arity = "1..*",
             paramLabel = "NODE=HOSTS",
             description = {
-                "A node's id, and its DNS names and IP addresses with commas.",
-                "Clients also use the hosts in cluster.members."
+                "Node id, and the node's comma-separated DNS names and IP addresses.",
+                "Include the hosts in cluster.members, which clients also connect to."
             })
     private List<String> nodes = new ArrayList<>();
 
@@ -28,7 +28,8 @@ final class CertifiedNodes {
             names = "--host",
             split = ",",
             paramLabel = "HOST",
-            description = "A host of all these nodes, such as localhost or a load balancer.")
+            description = "Additional host for the certificates of all listed nodes, such as localhost or a load"
+                    + " balancer.")
     private List<String> commonHosts = new ArrayList<>();
 
     CertsFolder folder() {

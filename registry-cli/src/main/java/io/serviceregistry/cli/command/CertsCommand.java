@@ -20,14 +20,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code certs} commands, which issue TLS certificates for the nodes and clients of a cluster. */
-@Command(name = "certs", description = "Make and renew the TLS certificates of nodes and clients. Needs no registry.")
+@Command(
+        name = "certs",
+        description = {"Issue and renew TLS certificates for nodes and clients.", "Works offline."})
 final class CertsCommand extends CommandGroup {
     /** Creates a CA and the first node certificates. */
     @Command(
             name = "init",
             description = {
-                "Make a CA for ten years, and a certificate for each node for 90 days.",
-                "Each node gets a folder in DIR with all that it needs. Never replaces a CA."
+                "Create a CA and issue a certificate for each node.",
+                "The CA is valid for ten years, and the certificates for 90 days. Each node's TLS files"
+                        + " are written to its own subdirectory of DIR. An existing CA is never overwritten."
             })
     static final class Init implements Callable<Integer> {
         private final Session session;
@@ -35,7 +38,7 @@ final class CertsCommand extends CommandGroup {
         @Mixin
         private CertifiedNodes nodes = new CertifiedNodes();
 
-        @Option(names = "--cluster", required = true, paramLabel = "ID", description = "The nodes' cluster.id.")
+        @Option(names = "--cluster", required = true, paramLabel = "ID", description = "The cluster.id of the nodes.")
         private String clusterId = "";
 
         Init(Session session) {
@@ -52,7 +55,7 @@ final class CertsCommand extends CommandGroup {
     }
 
     /** Issues certificates for additional nodes. */
-    @Command(name = "add", description = "Make a certificate for another node, with the CA in DIR.")
+    @Command(name = "add", description = "Issue a certificate for another node, using the CA in DIR.")
     static final class Add implements Callable<Integer> {
         private final Session session;
 
@@ -62,10 +65,12 @@ final class CertsCommand extends CommandGroup {
         @Option(
                 names = "--cluster",
                 paramLabel = "ID",
-                description = "Its cluster.id; default: that of the nodes in DIR.")
+                description = "The cluster.id of the node. Default: the cluster of the nodes in DIR.")
         private @Nullable String clusterId;
 
-        @Option(names = "--force", description = "Replace a node's certificate, as when its hosts change.")
+        @Option(
+                names = "--force",
+                description = "Overwrite an existing certificate, for example after a change of hosts.")
         private boolean force;
 
         Add(Session session) {
@@ -80,7 +85,7 @@ final class CertsCommand extends CommandGroup {
                 Path file = folder.certificateOf(node.nodeId());
                 if (!force && Files.exists(file)) {
                     throw new CliException(
-                            ExitCode.USAGE, "FILE_EXISTS", file + " is there already; --force replaces it");
+                            ExitCode.USAGE, "FILE_EXISTS", file + " already exists; use --force to overwrite it");
                 }
             }
             List<NodeCertificate> issued = folder.issue(added, session.clock().now());
@@ -96,7 +101,7 @@ final class CertsCommand extends CommandGroup {
                 throw new CliException(
                         ExitCode.USAGE,
                         "USAGE",
-                        folder.root() + " has nodes of " + ids.size() + " clusters: name one with --cluster");
+                        folder.root() + " has nodes of " + ids.size() + " clusters: select one with --cluster");
             }
             return ids.get(0);
         }
@@ -105,20 +110,30 @@ final class CertsCommand extends CommandGroup {
     /** Issues a client certificate. */
     @Command(
             name = "client",
-            description = "Make a certificate of 90 days for the caller spiffe://CLUSTER/workload/NAME.")
+            description = {
+                "Issue a client certificate for mTLS.",
+                "The certificate identifies the caller as spiffe://CLUSTER/workload/NAME, and is valid"
+                        + " for 90 days."
+            })
     static final class Client implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "DIR", description = "The folder of the CA.")
+        @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
         private Path dir = Path.of("");
 
-        @Parameters(index = "1", paramLabel = "NAME", description = "The caller, and its folder in DIR.")
+        @Parameters(
+                index = "1",
+                paramLabel = "NAME",
+                description = "Name of the client, and of its subdirectory in DIR.")
         private String name = "";
 
-        @Option(names = "--cluster", paramLabel = "ID", description = "Default: that of the nodes in DIR.")
+        @Option(
+                names = "--cluster",
+                paramLabel = "ID",
+                description = "Cluster id in the client's identity. Default: the cluster of the nodes in DIR.")
         private @Nullable String clusterId;
 
-        @Option(names = "--force", description = "Replace its certificate.")
+        @Option(names = "--force", description = "Overwrite an existing certificate.")
         private boolean force;
 
         Client(Session session) {
@@ -131,7 +146,8 @@ final class CertsCommand extends CommandGroup {
             Workload client = new Workload(clusterId == null ? Add.clusterOf(folder) : clusterId, name);
             Path file = folder.clientCertificateOf(name);
             if (!force && Files.exists(file)) {
-                throw new CliException(ExitCode.USAGE, "FILE_EXISTS", file + " is there already; --force replaces it");
+                throw new CliException(
+                        ExitCode.USAGE, "FILE_EXISTS", file + " already exists; use --force to overwrite it");
             }
             return answer(
                     session,
@@ -139,7 +155,7 @@ final class CertsCommand extends CommandGroup {
                     List.of(),
                     folder.issueForClients(List.of(client), session.clock().now()),
                     List.of(
-                            "Give the client its folder, and rights:",
+                            "Copy the client's directory to the client, and grant it permissions:",
                             "  " + session.hint("grant set " + client.uri() + " --allow register,discover:" + name)));
         }
     }
@@ -147,17 +163,20 @@ final class CertsCommand extends CommandGroup {
     /** Reissues all node and client certificates with new keys. */
     @Command(
             name = "renew",
-            description = "Give the nodes and clients in DIR new keys and certificates of the same names, for 90 days.")
+            description = {
+                "Renew all node and client certificates in DIR.",
+                "The new certificates have the same names and new keys, and are valid for 90 days."
+            })
     static final class RenewAll implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "DIR", description = "The folder of the CA.")
+        @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
         private Path dir = Path.of("");
 
         @Option(
                 names = "--cluster",
                 paramLabel = "ID",
-                description = "For this cluster.id from now on, as a restored cluster needs it.")
+                description = "Issue the node certificates for this cluster.id instead, as required after a restore.")
         private @Nullable String clusterId;
 
         RenewAll(Session session) {
@@ -175,21 +194,22 @@ final class CertsCommand extends CommandGroup {
             List<Workload> clients = folder.clients();
             if (nodes.isEmpty() && clients.isEmpty()) {
                 throw new CliException(
-                        ExitCode.NOT_FOUND, "NO_FILE", dir + " has no node's folder: make one with 'certs add'");
+                        ExitCode.NOT_FOUND, "NO_FILE", dir + " has no node certificates: issue one with 'certs add'");
             }
             return answer(
                     session,
                     folder,
                     folder.issue(nodes, session.clock().now()),
                     folder.issueForClients(clients, session.clock().now()),
-                    List.of("Give each its folder again. It takes the new files without a restart."));
+                    List.of(
+                            "Copy each directory to its node or client again. The new files are reloaded without a restart."));
         }
     }
 
     private static CertsFolder withCa(CertsFolder folder) {
         if (!folder.hasCa()) {
             throw new CliException(
-                    ExitCode.NOT_FOUND, "NO_FILE", folder.root() + " has no CA: make one with 'certs init'");
+                    ExitCode.NOT_FOUND, "NO_FILE", folder.root() + " has no CA: create one with 'certs init'");
         }
         return folder;
     }

@@ -29,19 +29,22 @@ import picocli.CommandLine.Option;
 @Command(
         name = "chaos",
         description = {
-            "Attack the nodes of a Docker Compose project, one fault after another, under a load of its own.",
-            "By default it is the project of the working directory. Says what it does, ends with all nodes well, and"
-                    + " with a verdict:",
-            "exit code 0 when no promise was broken. Its instances are of a service of their own, and gone at the end."
-                    + " Not for a",
-            "cluster that others rely on.",
+            "Inject faults into a Docker Compose cluster and check its guarantees.",
+            "Injects one fault at a time under a generated load, logs each step, and restores all"
+                    + " nodes at the end. Exits with 0 if no guarantee was violated. Uses the Compose project"
+                    + " in the working directory by default.",
+            "The test instances belong to a dedicated service and are removed afterwards. Do not run"
+                    + " this against a cluster that others rely on.",
         })
 final class Chaos implements Callable<Integer> {
     private static final int FIRST_SEEDS = 1_000_000;
 
     private final Session session;
 
-    @Option(names = "--faults", defaultValue = "20", description = "How many. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--faults",
+            defaultValue = "20",
+            description = "Number of faults to inject. Default: ${DEFAULT-VALUE}.")
     private int faults;
 
     @Option(
@@ -49,17 +52,23 @@ final class Chaos implements Callable<Integer> {
             split = ",",
             defaultValue = "kill,pause,disconnect,loss",
             description = {
-                "Any of kill, pause, disconnect, loss, tear, damage and wipe. Default: ${DEFAULT-VALUE}.",
-                "loss drops a third of the incoming packets; it needs root on the engine's machine, nsenter and iptables.",
-                "tear, damage and wipe kill a node, then append a torn write to its log, flip a bit of its log, or delete its data.",
-                "A kind that is not possible or not safe is skipped and reported."
+                "Comma-separated kinds of fault: kill, pause, disconnect, loss, tear, damage, wipe."
+                        + " Default: ${DEFAULT-VALUE}.",
+                "loss drops a third of the incoming packets, and requires root, nsenter and iptables on"
+                        + " the Docker host.",
+                "tear, damage and wipe kill a node, then append a torn write to its log, flip a bit in"
+                        + " its log, or delete its data.",
+                "Kinds that are unavailable or unsafe are skipped and reported."
             })
     private List<ContainerFault> kinds = List.of();
 
-    @Option(names = "--leases", defaultValue = "50", description = "Kept alive meanwhile. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--leases",
+            defaultValue = "50",
+            description = "Number of leases to keep alive during the run. Default: ${DEFAULT-VALUE}.")
     private int leases;
 
-    @Option(names = "--seed", description = "Where all choices come from. Default: a new one, which is printed.")
+    @Option(names = "--seed", description = "Random seed, for repeating a run. Default: a new seed, which is printed.")
     private @Nullable Long seed;
 
     @ArgGroup(exclusive = false)
@@ -102,7 +111,9 @@ final class Chaos implements Callable<Integer> {
         List<ComposeNode> nodes = ProjectOptions.nodes(compose);
         ComposeStatus status = ComposeStatus.of(session, compose, nodes.get(0))
                 .orElseThrow(() -> new CliException(
-                        ExitCode.UNAVAILABLE, "NOT_HEALTHY", nodes.get(0).id() + " cannot be asked for the cluster"));
+                        ExitCode.UNAVAILABLE,
+                        "NOT_HEALTHY",
+                        "cannot get the cluster status from " + nodes.get(0).id()));
         Map<ComposeNode, String> addresses = new LinkedHashMap<>();
         for (ComposeNode node : nodes) {
             status.grpcPort(node.id()).ifPresent(port -> addresses.put(node, compose.published(node, port)));
@@ -135,13 +146,13 @@ final class Chaos implements Callable<Integer> {
             session.terminal()
                     .answer(
                             report.isClean()
-                                    ? "CLEAN: no promise was broken"
+                                    ? "CLEAN: no guarantee was violated"
                                     : "NOT CLEAN: " + report.violations().size() + " violations");
             String names = plan.kinds().stream()
                     .map(kind -> kind.name().toLowerCase(Locale.ROOT))
                     .collect(Collectors.joining(","));
             session.terminal()
-                    .answer("again: "
+                    .answer("To repeat this run: "
                             + session.hint("chaos --seed " + plan.seed() + " --faults " + plan.faults() + " --kinds "
                                     + names + " --leases " + plan.leases()));
         });

@@ -3,7 +3,5 @@ package io.serviceregistry.cli.command;
 import picocli.CommandLine.Command;
 
 /** The {@code cluster} commands, which run, inspect and disrupt a cluster of node processes on this machine. */
-@Command(
-        name = "cluster",
-        description = "Run a cluster of real node processes on this machine, look at it, and hurt it.")
+@Command(name = "cluster", description = "Run and inspect a local cluster, and simulate node failures.")
 final class ClusterCommand extends CommandGroup {}

@@ -14,13 +14,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "down",
         description = {
-            "Stop every node in good order; one that has not stopped after 15 s is killed.",
-            "What is registered stays on disk, and no lease runs out meanwhile."
+            "Stop the local cluster.",
+            "Nodes shut down gracefully, and are killed if they have not stopped after 15s."
+                    + " Registrations stay on disk, and leases do not expire while the cluster is down."
         })
 final class ClusterDown implements Callable<Integer> {
     private final Session session;
 
-    @Option(names = "--delete-data", description = "Delete the cluster's files, the registry's content included.")
+    @Option(names = "--delete-data", description = "Also delete the cluster's files, including all registry data.")
     private boolean deleteData;
 
     ClusterDown(Session session) {
@@ -53,7 +54,7 @@ final class ClusterDown implements Callable<Integer> {
                                 ? "No node was running."
                                 : "Stopped " + String.join(", ", report.stopped()) + '.');
         if (!report.killed().isEmpty()) {
-            session.terminal().answer("Killed, for not stopping in time: " + String.join(", ", report.killed()) + '.');
+            session.terminal().answer("Killed after the shutdown timeout: " + String.join(", ", report.killed()) + '.');
         }
         if (deleted) {
             session.terminal().answer("Deleted the data.");

@@ -14,9 +14,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "move",
         description = {
-            "Stop all nodes and start them at other ports, with what they hold.",
-            "This is what a move of a whole cluster to other machines or names comes to: the nodes are who they are by their ids and",
-            "directories, and find one another by the addresses that they are started with."
+            "Restart the local cluster on different ports, keeping its data.",
+            "This simulates moving a whole cluster to other machines or host names. Nodes are"
+                    + " identified by their ids and data directories, and reach each other at the addresses"
+                    + " they are started with."
         })
 final class ClusterMove implements Callable<Integer> {
     private final Session session;
@@ -25,7 +26,7 @@ final class ClusterMove implements Callable<Integer> {
             names = "--port-offset",
             paramLabel = "N",
             required = true,
-            description = "Where to: N is added to every port from now on.")
+            description = "New port offset. N is added to every default port.")
     private int portOffset;
 
     @Mixin

@@ -40,7 +40,7 @@ abstract sealed class ClusterNodeCommand implements Callable<Integer> {
     /** Simulates a crash. The supervisor does not restart the node. */
     @Command(
             name = "kill",
-            description = "Kill a node with SIGKILL, as a crash would; it stays stopped until it is started.")
+            description = {"Kill a node with SIGKILL to simulate a crash.", "The node is not restarted automatically."})
     static final class Kill extends ClusterNodeCommand {
         Kill(Session session) {
             super(session);
@@ -53,7 +53,7 @@ abstract sealed class ClusterNodeCommand implements Callable<Integer> {
     }
 
     /** Suspends the node's process to simulate a long pause. */
-    @Command(name = "pause", description = "Pause a node with SIGSTOP: alive, silent, and unaware of it.")
+    @Command(name = "pause", description = "Pause a node with SIGSTOP to simulate a hung process.")
     static final class Pause extends ClusterNodeCommand {
         Pause(Session session) {
             super(session);
@@ -62,12 +62,12 @@ abstract sealed class ClusterNodeCommand implements Callable<Integer> {
         @Override
         String act(Session session, LocalCluster cluster, LocalNode node) {
             throwUnless(cluster.pause(node), node);
-            return "Paused " + node.id() + "; '" + session.hint("cluster resume " + node.id()) + "' lets it go on.";
+            return "Paused " + node.id() + "; '" + session.hint("cluster resume " + node.id()) + "' resumes it.";
         }
     }
 
     /** Resumes a paused node. */
-    @Command(name = "resume", description = "Let a paused node go on, with SIGCONT.")
+    @Command(name = "resume", description = "Resume a paused node with SIGCONT.")
     static final class Resume extends ClusterNodeCommand {
         Resume(Session session) {
             super(session);
@@ -81,7 +81,7 @@ abstract sealed class ClusterNodeCommand implements Callable<Integer> {
     }
 
     /** Starts a stopped node. */
-    @Command(name = "start", description = "Start a node that is stopped, and wait until it serves.")
+    @Command(name = "start", description = "Start a stopped node and wait until it is ready.")
     static final class Start extends ClusterNodeCommand {
         @Mixin
         private RestartOption restart = new RestartOption();
@@ -93,7 +93,7 @@ abstract sealed class ClusterNodeCommand implements Callable<Integer> {
         @Override
         String act(Session session, LocalCluster cluster, LocalNode node) {
             new NodeStart(session, cluster).run(List.of(node), restart);
-            return node.id() + " runs.";
+            return node.id() + " is running.";
         }
     }
 

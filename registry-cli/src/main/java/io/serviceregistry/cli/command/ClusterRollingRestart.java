@@ -20,11 +20,11 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "rolling-restart",
         description = {
-            "Stop and start every node in good order, one after the other, the leader last.",
-            "Each must serve again, and the whole cluster be well, before the next one is stopped. A node takes the jars as they are",
-            "now: this is also how a new version is rolled out.",
-            "With --compose it is the cluster of a Docker Compose project, as docker-compose.yml describes one: by default the project",
-            "of the working directory."
+            "Gracefully restart the nodes one at a time, the leader last.",
+            "Waits until the whole cluster is healthy before it stops the next node. Restarted nodes"
+                    + " load the current jars, so this also rolls out a new version.",
+            "With --compose, restarts a Docker Compose cluster like the one in docker-compose.yml."
+                    + " Uses the project in the working directory by default."
         })
 final class ClusterRollingRestart implements Callable<Integer> {
     private final Session session;
@@ -60,8 +60,8 @@ final class ClusterRollingRestart implements Callable<Integer> {
         ClusterReport last = new NodeStart(session, cluster).awaitServing();
         session.answer(
                 NodeJson.of(last),
-                () -> terminal.answer("All " + order.size() + " nodes were restarted; "
-                        + last.leader().orElse("nobody") + " leads."));
+                () -> terminal.answer("All " + order.size() + " nodes were restarted; the leader is "
+                        + last.leader().orElse("unknown") + "."));
         return 0;
     }
 

@@ -21,8 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Show every member: who leads, who is healthy, and whether all hold the same state.",
-            "Exit code 0 when all are healthy, one leads and the digests are equal at one log index; 1 otherwise."
+            "Show the role, health and state digest of every member.",
+            "Exits with 0 if all members are healthy, there is one leader, and all digests match at"
+                    + " the same log index. Otherwise exits with 1."
         })
 final class ClusterStatus implements Callable<Integer> {
     private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -34,7 +35,7 @@ final class ClusterStatus implements Callable<Integer> {
             arity = "0..1",
             fallbackValue = "2m",
             paramLabel = "DURATION",
-            description = "Wait until all is well, for two minutes or for as long as this says.")
+            description = "Wait up to this long for the cluster to become healthy. Without a value: 2m.")
     private Duration wait = Duration.ZERO;
 
     ClusterStatus(Session session) {

@@ -35,55 +35,60 @@ import picocli.CommandLine.Option;
 @Command(
         name = "up",
         description = {
-            "Start a cluster of node processes on this machine and wait until it serves.",
-            "Nodes that run stay as they are, those that do not are started, paused ones are resumed.",
-            "A node that ends by itself is started again, unless its exit code says that this would not help.",
-            "With --restore the cluster is a new one, which begins with what a backup holds.",
-            "With --recover it replaces a cluster that has lost its majority, and keeps certificates and tokens."
+            "Start a local cluster and wait until it is ready.",
+            "Starts stopped nodes, resumes paused nodes, and leaves running nodes unchanged. A node"
+                    + " that exits unexpectedly is restarted, unless its exit code indicates a permanent" + " failure.",
+            "--restore creates a new cluster from a backup. --recover rebuilds a cluster that has"
+                    + " lost its quorum, and keeps its certificates and tokens."
         })
 final class ClusterUp implements Callable<Integer> {
     private static final int DEFAULT_NODES = 3;
 
     private final Session session;
 
-    @Option(names = "--nodes", paramLabel = "3|5", description = "How many; default: as many as there are, or 3.")
+    @Option(
+            names = "--nodes",
+            paramLabel = "3|5",
+            description = "Number of nodes. Default: the current number, or 3 for a new cluster.")
     private @Nullable Integer nodes;
 
     @Option(
             names = "--port-offset",
             paramLabel = "N",
-            description = "Add N to every port, so that another cluster fits on this machine.")
+            description = "Add N to every port, to run several clusters on one machine.")
     private @Nullable Integer portOffset;
 
     @Option(
             names = "--restore",
             paramLabel = "BACKUP",
-            description = "Begin with this backup. There must be no data yet.")
+            description = "Create the cluster from this backup. Fails if the cluster already has data.")
     private @Nullable Path backup;
 
     @Option(
             names = "--recover",
             paramLabel = "BACKUP",
-            description =
-                    "Replace the data of all nodes by this backup of the same cluster. The former data is moved aside.")
+            description = "Replace the data of all nodes with this backup of the same cluster. The previous data is"
+                    + " moved aside.")
     private @Nullable Path recoverFrom;
 
     @Option(
             names = "--tls",
             negatable = true,
-            description = "Require TLS on all ports, with a CA of the cluster's own; default: as before, or plaintext.")
+            description = "Require TLS on all ports, using a generated CA. Default: the current setting, or"
+                    + " plaintext for a new cluster.")
     private @Nullable Boolean tls;
 
     @Option(
             names = "--secure",
-            description = "As --tls, and callers need rights; makes the first operator's token. Stays with the data.")
+            description = "Enable TLS and access control, and create the first operator token. Stays in effect"
+                    + " until the data is deleted.")
     private boolean secure;
 
     @Option(
             names = "--all-apis",
             negatable = true,
-            description = "Also serve DNS from port 8601, the Consul API from 8501 and the Eureka API from 8761, with a"
-                    + " port per node; default: as before, or off.")
+            description = "Also serve DNS, the Consul API and the Eureka API, on one port per node starting at"
+                    + " 8601, 8501 and 8761. Default: the current setting, or off for a new cluster.")
     private @Nullable Boolean allApis;
 
     @Mixin
@@ -99,13 +104,13 @@ final class ClusterUp implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (backup != null && recoverFrom != null) {
-            throw new CliException(ExitCode.USAGE, "USAGE", "--restore and --recover exclude each other");
+            throw new CliException(ExitCode.USAGE, "USAGE", "--restore and --recover are mutually exclusive");
         } else if (backup != null) {
             restore(backup);
         } else if (recoverFrom != null) {
             recover(recoverFrom);
         } else if (beside.isAllowed()) {
-            throw new CliException(ExitCode.USAGE, "USAGE", "--beside-old goes with --restore or --recover");
+            throw new CliException(ExitCode.USAGE, "USAGE", "--beside-old requires --restore or --recover");
         }
         LocalCluster cluster = LocalCluster.findOrCreate(session.stateFolder(), plan(), session.clock());
         try {
@@ -114,7 +119,7 @@ final class ClusterUp implements Callable<Integer> {
             if (backup == null || cluster.plan().secure() || Boolean.FALSE.equals(tls)) {
                 throw e;
             }
-            session.terminal().notice("The backup is of a closed registry: starting again, as with --secure");
+            session.terminal().notice("The backup has access control enabled: restarting the cluster with --secure");
             cluster.stopAll();
             return start(LocalCluster.findOrCreate(
                     session.stateFolder(), cluster.plan().secured(), session.clock()));
@@ -212,10 +217,10 @@ final class ClusterUp implements Callable<Integer> {
     private void print(LocalCluster cluster, ClusterReport report) {
         Terminal terminal = session.terminal();
         Style style = terminal.style();
-        String leader = report.leader().orElse("nobody");
+        String leader = report.leader().orElse("unknown");
         terminal.answer(ClusterText.table(report));
         terminal.answer("");
-        terminal.answer(style.paint(Tone.GOOD, "The cluster is up") + ": " + leader + " leads. Files are in "
+        terminal.answer(style.paint(Tone.GOOD, "The cluster is up") + ": the leader is " + leader + ". Files are in "
                 + cluster.root() + ".");
         if (cluster.plan().allApis()) {
             for (LocalApi api : LocalApi.values()) {
@@ -224,7 +229,7 @@ final class ClusterUp implements Callable<Integer> {
         }
         cluster.findRoots()
                 .ifPresent(roots -> terminal.answer(
-                        "It requires TLS. registryctl finds the CA by itself; other clients need " + roots + "."));
+                        "TLS is required. registryctl finds the CA automatically; other clients need " + roots + "."));
         cluster.findToken().ifPresent(token -> terminal.answer(howToUse(cluster, token)));
         terminal.answer("");
         terminal.answer("Try next:");
@@ -240,7 +245,7 @@ final class ClusterUp implements Callable<Integer> {
     private static List<String> howToUse(LocalCluster cluster, Path token) {
         String url = "https://" + cluster.plan().nodes().get(0).httpAddress();
         return List.of(
-                "Callers need rights. registryctl and the examples find the operator's token in " + token + '.',
+                "Access control is enforced. registryctl and the examples read the operator token from " + token + '.',
                 "Paste it into " + url + "/ui, or:",
                 "  curl --cacert " + ShellWord.of(cluster.findRoots().orElseThrow()) + " --oauth2-bearer \"$(cat "
                         + ShellWord.of(token) + ")\" " + url + "/v1/whoami");

@@ -11,7 +11,9 @@ import picocli.CommandLine.Spec;
 /** The {@code completion} command, which prints a shell completion script. */
 @Command(
         name = "completion",
-        description = {"Print the completion script for bash and zsh.", "Use it with: source <(registryctl completion)"
+        description = {
+            "Print the completion script for bash and zsh.",
+            "To enable completion, run: source <(registryctl completion)"
         })
 final class Completion implements Callable<Integer> {
     private final Session session;

@@ -7,13 +7,12 @@ final class ComposeOptions extends ProjectOptions {
     @Option(
             names = "--compose",
             required = true,
-            description = "The cluster that Docker Compose keeps, instead of the local one.")
+            description = "Restart a Docker Compose cluster instead of the local cluster.")
     private boolean compose;
 
     @Option(
             names = "--recreate",
-            description =
-                    "Give each node a new container, of the image and settings as they are now: how a new version is rolled out.")
+            description = "Recreate each container with the current image and settings, to roll out a new version.")
     private boolean recreate;
 
     boolean recreates() {

@@ -39,17 +39,18 @@ final class ComposeRestart {
             session.terminal().notice("Node " + (i + 1) + " of " + nodes.size() + ": stopping " + node.id());
             int exitCode = project.stop(node);
             if (exitCode != 0) {
-                session.terminal().notice("  " + node.id() + " did not stop in good order: exit code " + exitCode);
+                session.terminal().notice("  " + node.id() + " did not shut down gracefully: exit code " + exitCode);
             }
             ComposeNode started = recreates ? project.recreate(node) : project.start(node);
             // A short --timeout must not cut off the startup of a container.
             last = awaitWell(started, nodes, Collections.max(List.of(LIMIT, timeout)));
-            session.terminal().notice("  " + node.id() + " is back, and the cluster is well");
+            session.terminal().notice("  " + node.id() + " has restarted, and the cluster is healthy");
         }
         String leads = last.leader();
         session.answer(
                 last.json(),
-                () -> session.terminal().answer("All " + nodes.size() + " nodes were restarted; " + leads + " leads."));
+                () -> session.terminal()
+                        .answer("All " + nodes.size() + " nodes were restarted; the leader is " + leads + "."));
         return 0;
     }
 
@@ -68,7 +69,7 @@ final class ComposeRestart {
                 ExitCode.UNAVAILABLE,
                 "NOT_HEALTHY",
                 "after " + limit.toSeconds() + " s " + node.id()
-                        + " does not find the cluster well; see 'registryctl cluster"
-                        + " status' in its container, and the containers' logs");
+                        + " still reports an unhealthy cluster; run 'registryctl cluster status' in its container,"
+                        + " and check the container logs");
     }
 }

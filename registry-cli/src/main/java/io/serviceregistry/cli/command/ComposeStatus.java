@@ -55,8 +55,8 @@ record ComposeStatus(boolean allWell, ObjectNode json) {
                 return status;
             }
         } catch (JsonProcessingException e) {
-            throw new ComposeException("registryctl in a container gives no JSON: " + e.getOriginalMessage());
+            throw new ComposeException("registryctl in a container printed invalid JSON: " + e.getOriginalMessage());
         }
-        throw new ComposeException("registryctl in a container gives no status: " + json.strip());
+        throw new ComposeException("registryctl in a container printed no cluster status: " + json.strip());
     }
 }

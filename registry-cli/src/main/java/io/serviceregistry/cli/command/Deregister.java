@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code deregister} command, which removes an instance. */
-@Command(name = "deregister", description = "Remove an instance: whoever holds it, or only if the lease given does.")
+@Command(name = "deregister", description = "Deregister an instance.")
 final class Deregister implements Callable<Integer> {
     private final Session session;
 
@@ -19,7 +19,8 @@ final class Deregister implements Callable<Integer> {
     @Option(
             names = "--lease",
             paramLabel = "N",
-            description = "Refuse unless this lease is the current one (exit code 6 when a newer one is).")
+            description = "Deregister only if this is the instance's current lease. Exits with 6 if a newer lease"
+                    + " has replaced it. Default: any lease.")
     private long lease;
 
     Deregister(Session session) {

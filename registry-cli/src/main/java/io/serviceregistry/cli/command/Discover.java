@@ -17,12 +17,14 @@ import picocli.CommandLine.Parameters;
 /** The {@code discover} command, which lists the instances of a service. */
 @Command(
         name = "discover",
-        description =
-                "List the instances of a service: the healthy ones, unless asked for more. An empty list says why.")
+        description = {
+            "List the instances of a service.",
+            "Lists only healthy instances by default. If none matches, prints the reason."
+        })
 final class Discover implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     private String service = "";
 
     @ArgGroup

@@ -9,8 +9,9 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "drain",
         description = {
-            "Drain an instance, a service or a zone: nobody sends it new calls, it finishes those that it has.",
-            "The same as 'override set --status DRAINING'; 'undrain' ends it."
+            "Drain an instance, a service or a zone.",
+            "Drained instances receive no new requests, and finish those in progress. Same as"
+                    + " 'override set --status DRAINING'. Use 'undrain' to revert."
         })
 final class Drain implements Callable<Integer> {
     private final Session session;
@@ -34,8 +35,8 @@ final class Drain implements Callable<Integer> {
     @Command(
             name = "undrain",
             description = {
-                "End the drain of an instance, a service or a zone.",
-                "The same as 'override clear': lifts its override, whatever the status."
+                "Stop draining an instance, a service or a zone.",
+                "Same as 'override clear': removes the status override, even if it is not DRAINING."
             })
     static final class Undo implements Callable<Integer> {
         private final Session session;

@@ -18,7 +18,7 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "How to print the answer; default: ${DEFAULT-VALUE}.")
+            description = "Output format. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TABLE;
 
     @Option(
@@ -26,57 +26,58 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             split = ",",
             paramLabel = "HOST:PORT",
-            description =
-                    "The nodes to talk to, several with commas. Default: REGISTRY_ADDRESSES, then the local cluster.")
+            description = "Comma-separated gRPC addresses of the nodes. Default: REGISTRY_ADDRESSES, then the local"
+                    + " cluster.")
     private List<String> addresses = new ArrayList<>();
 
     @Option(
             names = "--ca",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description =
-                    "Speak TLS, and trust the CA in this PEM file; 'system' for the JVM's roots. Default: REGISTRY_CA, then the local cluster's.")
+            description = "Use TLS, and verify nodes with the CA in this PEM file, or with the JVM's trust store if"
+                    + " 'system'. Default: REGISTRY_CA, then the local cluster's CA.")
     private @Nullable String ca;
 
     @Option(
             names = "--token-file",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description =
-                    "Send the token in this file. Default: REGISTRY_TOKEN_FILE, REGISTRY_TOKEN, then the local cluster's.")
+            description = "File with the token to authenticate with. Default: REGISTRY_TOKEN_FILE, REGISTRY_TOKEN,"
+                    + " then the local cluster's token.")
     private @Nullable String tokenFile;
 
     @Option(
             names = "--cert",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "Show this client certificate, in PEM. Default: REGISTRY_CERT.")
+            description = "PEM file with the client certificate for mTLS. Default: REGISTRY_CERT.")
     private @Nullable String cert;
 
     @Option(
             names = "--key",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "Its key. Default: REGISTRY_KEY, then the certificate's file.")
+            description = "PEM file with the key of the client certificate. Default: REGISTRY_KEY, then the"
+                    + " certificate file.")
     private @Nullable String key;
 
     @Option(
             names = "--dir",
             scope = ScopeType.INHERIT,
             paramLabel = "DIR",
-            description =
-                    "The folder of the local cluster. Default: REGISTRY_HOME_DIR, then .local-cluster of the checkout.")
+            description = "Directory of the local cluster. Default: REGISTRY_HOME_DIR, then .local-cluster in the"
+                    + " checkout, or service-registry/local-cluster in XDG_STATE_HOME for a package.")
     private @Nullable Path dir;
 
     @Option(
             names = "--timeout",
             scope = ScopeType.INHERIT,
             paramLabel = "DURATION",
-            description = "The longest a call may take, retries included; default: 10s. If given, it also limits the"
-                    + " wait for a membership change, or for running nodes to serve.")
+            description = "Timeout of each request, including retries. Default: 10s. If set, also limits the wait"
+                    + " for a membership change, or for running nodes to become ready.")
     private @Nullable Duration timeout;
 
-    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Show where an error comes from.")
+    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Print the stack trace of an error.")
     private boolean verbose;
 
     boolean isJson() {

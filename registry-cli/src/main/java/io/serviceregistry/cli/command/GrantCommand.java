@@ -10,14 +10,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The {@code grant} commands, which manage the permissions of callers. */
-@Command(name = "grant", description = "Say what a token, a certificate, a JWT or everybody may do.")
+@Command(name = "grant", description = "Manage the permissions of tokens, certificates, JWTs and anonymous callers.")
 final class GrantCommand extends CommandGroup {
     /** Replaces the permissions of a caller. */
     @Command(
             name = "set",
             description = {
-                "Set the rules of a caller, in place of all former ones.",
-                "Names of certificates and JWTs may end in /* or :*."
+                "Set the permissions of a caller, replacing its existing rules.",
+                "Certificate and JWT names may end in the wildcard /* or :*."
             })
     static final class Set implements Callable<Integer> {
         private final Session session;
@@ -25,7 +25,7 @@ final class GrantCommand extends CommandGroup {
         @Parameters(
                 index = "0",
                 paramLabel = "WHO",
-                description = "token:NAME, spiffe://DOMAIN/PATH, jwt:NAME, or anonymous for everybody.")
+                description = "The caller: token:NAME, spiffe://DOMAIN/PATH, jwt:NAME, or anonymous for all callers.")
         private String who = "";
 
         @Mixin
@@ -48,7 +48,7 @@ final class GrantCommand extends CommandGroup {
     }
 
     /** Lists all grants. */
-    @Command(name = "list", description = "List the grants, those of tokens too.")
+    @Command(name = "list", description = "List all grants, including those of tokens.")
     static final class ListAll implements Callable<Integer> {
         private final Session session;
 
@@ -66,14 +66,14 @@ final class GrantCommand extends CommandGroup {
     }
 
     /** Deletes the grant of a caller. */
-    @Command(name = "revoke", description = "Take the grant of a caller away.")
+    @Command(name = "revoke", description = "Revoke the grant of a caller.")
     static final class Revoke implements Callable<Integer> {
         private final Session session;
 
         @Parameters(
                 index = "0",
                 paramLabel = "WHO",
-                description = "token:NAME, spiffe://DOMAIN/PATH, jwt:NAME, or anonymous for everybody.")
+                description = "The caller: token:NAME, spiffe://DOMAIN/PATH, jwt:NAME, or anonymous for all callers.")
         private String who = "";
 
         Revoke(Session session) {

@@ -17,9 +17,11 @@ final class GrantOptions {
             arity = "1..*",
             paramLabel = "RULE",
             description = {
-                "VERB[,VERB]:[NAMESPACE/]SERVICE, such as register,discover:payments or 'discover:*/*'.",
-                "Verbs: discover, register, operate. Names may end in *.",
-                "'admin' allows grants and backups; 'none' only status, members and metrics."
+                "Permission rules of the form VERB[,VERB]:[NAMESPACE/]SERVICE, such as"
+                        + " register,discover:payments or 'discover:*/*'.",
+                "The verbs are discover, register and operate. Names may end in the wildcard *.",
+                "The rule 'admin' allows managing grants and saving backups. 'none' allows only reading"
+                        + " status, members and metrics."
             })
     private List<String> rules = new ArrayList<>();
 
@@ -27,10 +29,14 @@ final class GrantOptions {
             names = "--for",
             paramLabel = "DURATION|never",
             converter = DurationOrWord.RemoveAfter.class,
-            description = "End after so much registry time; default: as before, or never.")
+            description =
+                    "Time until the grant expires, in registry time. Default: unchanged, or never for a new grant.")
     private @Nullable DurationOrWord life;
 
-    @Option(names = "--note", paramLabel = "TEXT", description = "For people; default: as before.")
+    @Option(
+            names = "--note",
+            paramLabel = "TEXT",
+            description = "Free-form description of the grant. Default: unchanged.")
     private @Nullable String note;
 
     GrantRequest request(String who, String tokenHash) {

@@ -12,12 +12,15 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The {@code help} command. {@code help discover} prints the same text as {@code discover --help}. */
-@Command(name = "help", description = "Show what a command does and takes.")
+@Command(name = "help", description = "Show the help of a command.")
 final class Help implements Runnable {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "Such as discover, or cluster up.")
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "COMMAND",
+            description = "Command name, such as 'discover' or 'cluster up'.")
     private List<String> names = new ArrayList<>();
 
     @Override

@@ -15,23 +15,32 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code history} command, which lists the recent changes to a service's instances and the callers that made them. */
-@Command(name = "history", description = "Show who changed the instances of a service, and why; the newest first.")
+@Command(
+        name = "history",
+        description = {
+            "Show the change history of a service's instances.",
+            "Lists each change with its caller and reason, newest first."
+        })
 final class History implements Callable<Integer> {
     private static final int PAGE_SIZE = 1_000; // the server's maximum page size
 
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     private String service = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "INSTANCE", description = "Only this instance.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "INSTANCE",
+            description = "Instance id. Default: all instances.")
     private String instance = "";
 
     @Option(
             names = "--limit",
             paramLabel = "N",
             defaultValue = "100",
-            description = "The last N changes; default: ${DEFAULT-VALUE}.")
+            description = "Maximum number of changes to show. Default: ${DEFAULT-VALUE}.")
     private int limit;
 
     @Mixin
@@ -69,7 +78,7 @@ final class History implements Callable<Integer> {
 
     private void print(List<HistoryEntry> entries, boolean more) {
         if (entries.isEmpty()) {
-            session.terminal().answer("No changes are remembered.");
+            session.terminal().answer("No changes recorded.");
         } else {
             session.terminal().answer(AccessText.history(entries));
         }

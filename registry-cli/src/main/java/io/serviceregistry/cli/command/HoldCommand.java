@@ -12,17 +12,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "hold",
         description = {
-            "End the hold that the registry has on a service.",
-            "It holds a service of which most instances lapsed at once: goes on answering with them, removes none."
+            "Manage self-preservation after a mass expiry of leases.",
+            "If most leases of a service expire at once, the registry holds the service: it keeps"
+                    + " returning the expired instances and does not remove them."
         })
 final class HoldCommand extends CommandGroup {
 
     /** Ends self-preservation for a service, so that its expired instances can be removed. */
-    @Command(name = "release", description = "End the hold of a service: its lapsed instances are really gone.")
+    @Command(
+            name = "release",
+            description = "End self-preservation for a service whose expired instances are really down.")
     static final class Release implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+        @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
         private String service = "";
 
         @Mixin

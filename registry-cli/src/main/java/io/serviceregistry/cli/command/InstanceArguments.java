@@ -6,10 +6,10 @@ import picocli.CommandLine.Parameters;
 
 /** Command-line arguments that identify one instance: {@code SERVICE ID} and the namespace. */
 final class InstanceArguments {
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     private String service = "";
 
-    @Parameters(index = "1", paramLabel = "ID", description = "The instance within its service.")
+    @Parameters(index = "1", paramLabel = "ID", description = "Instance id.")
     private String id = "";
 
     @Mixin

@@ -5,10 +5,10 @@ import picocli.CommandLine.Option;
 
 /** The mutually exclusive options {@code --all} and {@code --alive}, which include unhealthy instances in a result. */
 final class InstanceFilterOption {
-    @Option(names = "--all", required = true, description = "Every instance, the lapsed included.")
+    @Option(names = "--all", required = true, description = "Include all instances, even expired (LAPSED) ones.")
     private boolean all;
 
-    @Option(names = "--alive", required = true, description = "All but the lapsed, whatever their status.")
+    @Option(names = "--alive", required = true, description = "Include instances in any status except LAPSED.")
     private boolean alive;
 
     InstanceFilter value() {

@@ -9,16 +9,19 @@ import picocli.CommandLine.Option;
 
 /** Options that specify the reason, owner and lifetime of a status override. */
 final class IntentOptions {
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for people.")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Free-form reason for the override.")
     private String reason = "";
 
-    @Option(names = "--owner", paramLabel = "NAME", description = "Who, for people; default: $USER.")
+    @Option(
+            names = "--owner",
+            paramLabel = "NAME",
+            description = "Person responsible for the override. Informational only. Default: $USER.")
     private @Nullable String owner;
 
     @Option(
             names = {"--for", "--expires"},
             paramLabel = "DURATION",
-            description = "Ends by itself after so long; default: never.")
+            description = "Time until the override expires. Default: never.")
     private @Nullable Duration expires;
 
     OverrideRequest request(OverrideScope scope, EffectiveStatus status, Session session) {

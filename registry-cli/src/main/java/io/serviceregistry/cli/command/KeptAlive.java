@@ -109,7 +109,7 @@ final class KeptAlive {
         }
         if (state instanceof RegistrationState.Fenced) {
             throw new CliException(
-                    ExitCode.FENCED, "LEASE_REPLACED", "a newer registration took over " + spec.key() + "; ended");
+                    ExitCode.FENCED, "LEASE_REPLACED", "a newer registration replaced " + spec.key() + "; exiting");
         }
         return ExitCode.OK.number();
     }
@@ -131,7 +131,7 @@ final class KeptAlive {
         public void refused(AccessRefusedException refusal) {
             refused = true;
             if (wasRegistered) {
-                say(ErrorReport.of(refusal).message() + "; trying on");
+                say(ErrorReport.of(refusal).message() + "; retrying");
             }
         }
 
@@ -142,13 +142,13 @@ final class KeptAlive {
                 refused = false;
             }
             if (current instanceof RegistrationState.Unreachable && !refused) {
-                say("no node answers renewals; trying on");
+                say("no node responds to renewals; retrying");
             } else if (current instanceof RegistrationState.Registering
                     && !(previous instanceof RegistrationState.Registering)) {
                 say("the lease is no longer known; registering again");
             } else if (current instanceof RegistrationState.Registered registered
                     && previous instanceof RegistrationState.Unreachable) {
-                say("renewals are answered again, lease " + registered.leaseId());
+                say("renewals succeed again, lease " + registered.leaseId());
             }
             if (current.isFinal()) {
                 ended.complete(current);
@@ -157,7 +157,7 @@ final class KeptAlive {
 
         @Override
         public void recovered(long leaseId) {
-            say("lease " + leaseId + " had lapsed and is alive again");
+            say("lease " + leaseId + " had expired and is active again");
         }
 
         @Override

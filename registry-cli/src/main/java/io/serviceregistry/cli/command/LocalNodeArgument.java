@@ -16,7 +16,7 @@ final class LocalNodeArgument {
             index = "0",
             paramLabel = "NODE",
             completionCandidates = Names.class,
-            description = "n1 to n5, or leader: whichever leads now.")
+            description = "Node id (n1 to n5), or 'leader' for the current leader.")
     private String node = "";
 
     LocalNode of(Session session, LocalCluster cluster) {
@@ -43,7 +43,7 @@ final class LocalNodeArgument {
                     .look()
                     .leader()
                     .orElseThrow(() ->
-                            new CliException(ExitCode.UNAVAILABLE, "NO_LEADER", "no node of the local cluster leads"));
+                            new CliException(ExitCode.UNAVAILABLE, "NO_LEADER", "the local cluster has no leader"));
         }
     }
 }

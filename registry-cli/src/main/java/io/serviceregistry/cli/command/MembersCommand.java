@@ -15,11 +15,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code members} commands, which list and change the membership of a cluster. */
-@Command(name = "members", description = "Who belongs to the cluster.")
+@Command(name = "members", description = "List, add, replace and remove cluster members.")
 final class MembersCommand extends CommandGroup {
 
     /** Lists the members. */
-    @Command(name = "list", description = "The members, each asked now.")
+    @Command(name = "list", description = "List the members with their addresses and current log indexes.")
     static final class ListAll implements Callable<Integer> {
         private final Session session;
 
@@ -72,26 +72,38 @@ final class MembersCommand extends CommandGroup {
     @Command(
             name = "add",
             description = {
-                "Add a node to the cluster: one that runs with an empty data directory, and waits to be added.",
-                "Returns when it has caught up and votes. To ask again does no harm.",
-                "Waits for --timeout if it is given; otherwise for up to 10m while the cluster has a leader."
+                "Add a node to the cluster.",
+                "Start the node with an empty data directory first. The command returns when the node has"
+                        + " caught up and is a voter, and is safe to repeat.",
+                "Waits up to --timeout if it is set, otherwise up to 10m while the cluster has a leader."
             })
     static final class Add implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "NODE", description = "Its id.")
+        @Parameters(index = "0", paramLabel = "NODE", description = "Node id.")
         private String node = "";
 
-        @Option(names = "--grpc", required = true, paramLabel = "HOST:PORT", description = "Its address for clients.")
+        @Option(
+                names = "--grpc",
+                required = true,
+                paramLabel = "HOST:PORT",
+                description = "The node's gRPC address for clients.")
         private String grpc = "";
 
-        @Option(names = "--peer", required = true, paramLabel = "HOST:PORT", description = "Its address for nodes.")
+        @Option(
+                names = "--peer",
+                required = true,
+                paramLabel = "HOST:PORT",
+                description = "The node's address for requests from other nodes.")
         private String peer = "";
 
-        @Option(names = "--raft", required = true, paramLabel = "HOST:PORT", description = "Its address for Raft.")
+        @Option(names = "--raft", required = true, paramLabel = "HOST:PORT", description = "The node's Raft address.")
         private String raft = "";
 
-        @Option(names = "--http", paramLabel = "HOST:PORT", description = "Its address for HTTP, if it has one.")
+        @Option(
+                names = "--http",
+                paramLabel = "HOST:PORT",
+                description = "The node's HTTP address, if HTTP is enabled.")
         private String http = "";
 
         Add(Session session) {
@@ -104,7 +116,7 @@ final class MembersCommand extends CommandGroup {
             new MemberProgress(session).until(node, Goal.VOTES, client -> client.addMember(member));
             session.answer(
                     WriteJson.empty().put("member", node),
-                    () -> session.terminal().answer("Added " + node + ": it votes."));
+                    () -> session.terminal().answer("Added " + node + ": it is now a voter."));
             return 0;
         }
     }
@@ -113,14 +125,15 @@ final class MembersCommand extends CommandGroup {
     @Command(
             name = "replace",
             description = {
-                "Replace the lost disk of a member. Start the node with an empty data directory first.",
-                "Removes the member and adds it again with the same addresses. Repeat the command if it was interrupted.",
-                "Waits for --timeout if it is given; otherwise for up to 10m while the cluster has a leader."
+                "Replace a member that has lost its data.",
+                "Start the node with an empty data directory first. The command removes the member and"
+                        + " adds it again with the same addresses. Repeat it if it was interrupted.",
+                "Waits up to --timeout if it is set, otherwise up to 10m while the cluster has a leader."
             })
     static final class Replace implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "NODE", description = "Its id.")
+        @Parameters(index = "0", paramLabel = "NODE", description = "Node id.")
         private String node = "";
 
         Replace(Session session) {
@@ -132,7 +145,7 @@ final class MembersCommand extends CommandGroup {
             new MemberProgress(session).until(node, Goal.REPLACED, client -> client.replaceMember(node));
             session.answer(
                     WriteJson.empty().put("member", node),
-                    () -> session.terminal().answer("Replaced " + node + ": it votes."));
+                    () -> session.terminal().answer("Replaced " + node + ": it is now a voter."));
             return 0;
         }
     }
@@ -141,13 +154,14 @@ final class MembersCommand extends CommandGroup {
     @Command(
             name = "remove",
             description = {
-                "Remove a member for good, running or lost. To come back it needs an empty data directory.",
-                "Refused when no majority of the others answers. A leader hands leadership over first."
+                "Permanently remove a running or failed member.",
+                "Fails unless a majority of the remaining members responds. A leader transfers its"
+                        + " leadership first. A removed node can rejoin only with an empty data directory."
             })
     static final class Remove implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "NODE", description = "Its id.")
+        @Parameters(index = "0", paramLabel = "NODE", description = "Node id.")
         private String node = "";
 
         Remove(Session session) {

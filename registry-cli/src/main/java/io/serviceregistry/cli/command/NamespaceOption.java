@@ -9,7 +9,7 @@ final class NamespaceOption {
             names = {"-n", "--namespace", "--ns"},
             paramLabel = "NAMESPACE",
             defaultValue = InstanceKey.DEFAULT_NAMESPACE,
-            description = "The namespace; default: ${DEFAULT-VALUE}.")
+            description = "Namespace to use. Default: ${DEFAULT-VALUE}.")
     private String namespace = InstanceKey.DEFAULT_NAMESPACE;
 
     String value() {

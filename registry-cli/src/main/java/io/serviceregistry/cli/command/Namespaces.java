@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The {@code namespaces} command, which lists the namespaces that contain at least one instance. */
-@Command(name = "namespaces", description = "List the namespaces with the number of their services and instances.")
+@Command(name = "namespaces", description = "List the namespaces with their service and instance counts.")
 final class Namespaces implements Callable<Integer> {
     private static final int PAGE_SIZE = 1_000; // the server's maximum page size
 

@@ -40,7 +40,8 @@ final class NewFile {
             throw new CliException(ExitCode.USAGE, "IS_DIRECTORY", file + " is a directory (expected: a file in it)");
         }
         if (!replaces && Files.exists(file)) {
-            throw new CliException(ExitCode.USAGE, "FILE_EXISTS", file + " is there already; --force replaces it");
+            throw new CliException(
+                    ExitCode.USAGE, "FILE_EXISTS", file + " already exists; use --force to overwrite it");
         }
     }
 
@@ -48,7 +49,7 @@ final class NewFile {
     <T> T write(Writer<T> writer) throws IOException {
         Path directory = file.getParent();
         if (directory == null || !Files.isDirectory(directory)) {
-            throw new CliException(ExitCode.USAGE, "NO_DIRECTORY", directory + " is no directory");
+            throw new CliException(ExitCode.USAGE, "NO_DIRECTORY", directory + " is not a directory");
         }
         Path unfinished =
                 // created with owner-only permissions

@@ -124,8 +124,8 @@ final class NodeStart {
         for (NodeProcess process : started) {
             process.findRestarts()
                     .filter(restarts -> restarts.count() > 0)
-                    .map(restarts -> "  " + process.node().id() + " ended with exit code " + restarts.lastExitCode()
-                            + " and is started again (" + restarts.count() + ')')
+                    .map(restarts -> "  " + process.node().id() + " exited with code " + restarts.lastExitCode()
+                            + " and is being restarted (" + restarts.count() + ')')
                     .filter(told::add)
                     .ifPresent(session.terminal()::notice);
         }
@@ -139,7 +139,7 @@ final class NodeStart {
                         ExitCode.FAILED,
                         "NODE_DIED",
                         process.node().id() + " stopped while starting: "
-                                + (lastWords.isEmpty() ? "it said nothing" : String.join(" | ", lastWords)) + " (log: "
+                                + (lastWords.isEmpty() ? "no output" : String.join(" | ", lastWords)) + " (log: "
                                 + process.log() + ")");
             }
         }

@@ -26,13 +26,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "status",
         description = {
-            "Ask each node what it knows of itself, in whatever state the cluster is.",
-            "Exit code 0 when all answer and are ready, 7 when one refuses the caller, 4 otherwise."
+            "Show the status of each node.",
+            "Works without a quorum. Exits with 0 if all nodes respond and are ready, with 7 if any"
+                    + " node denies access, and with 4 otherwise."
         })
 final class NodeStatuses implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(arity = "0..*", paramLabel = "HOST:PORT", description = "The nodes; default: all that are known.")
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "HOST:PORT",
+            description = "gRPC addresses of the nodes to query. Default: all known nodes.")
     private List<String> nodes = new ArrayList<>();
 
     NodeStatuses(Session session) {

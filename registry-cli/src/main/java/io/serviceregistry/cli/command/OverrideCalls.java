@@ -31,7 +31,7 @@ final class OverrideCalls {
             session.answer(
                     WriteJson.of(scope).put("revision", header.revision()),
                     () -> session.terminal()
-                            .answer("No override of " + scope + " any more: revision " + header.revision()));
+                            .answer("Cleared the override of " + scope + ": revision " + header.revision()));
         }
         return 0;
     }

@@ -19,18 +19,21 @@ import picocli.CommandLine.Option;
 /** The {@code override} commands, with which an operator overrides the status of an instance, a service or a zone. */
 @Command(
         name = "override",
-        description = "Lower the status of an instance, a service or a zone from outside, whatever its owners say.")
+        description = {
+            "Manage status overrides, for maintenance or draining.",
+            "An override lowers the status of an instance, a service or a zone, regardless of the"
+                    + " status that the instances report."
+        })
 final class OverrideCommand extends CommandGroup {
 
     /** Sets a status override. */
     @Command(
             name = "set",
             description = {
-                "Take out an instance, a service or a zone.",
-                "What is in it shows DRAINING, OUT_OF_SERVICE or DOWN until the override is cleared or ends. It is"
-                        + " about",
-                "later registrations, too; of several overrides the lowest holds. It never raises a status and never",
-                "hides a lapse."
+                "Override the status of an instance, a service or a zone.",
+                "The affected instances, including those registered later, are DRAINING, OUT_OF_SERVICE"
+                        + " or DOWN until the override is cleared or expires. If several overrides apply, the"
+                        + " lowest status wins. An override never raises a status and never hides an expired lease."
             })
     static final class Set implements Callable<Integer> {
         private final Session session;
@@ -42,7 +45,7 @@ final class OverrideCommand extends CommandGroup {
                 names = "--status",
                 required = true,
                 paramLabel = "STATUS",
-                description = "DRAINING, OUT_OF_SERVICE or DOWN.")
+                description = "Status to set: DRAINING, OUT_OF_SERVICE or DOWN.")
         private EffectiveStatus status = EffectiveStatus.DRAINING;
 
         @Mixin
@@ -62,8 +65,8 @@ final class OverrideCommand extends CommandGroup {
     @Command(
             name = "clear",
             description = {
-                "Lift the override of an instance, a service or a zone.",
-                "Another one that its instances are in stays: see 'override list'."
+                "Clear the override of an instance, a service or a zone.",
+                "Other overrides that apply to the same instances stay in effect. See 'override list'."
             })
     static final class Clear implements Callable<Integer> {
         private final Session session;
@@ -82,7 +85,7 @@ final class OverrideCommand extends CommandGroup {
     }
 
     /** Lists the status overrides. */
-    @Command(name = "list", description = "List the overrides: of instances, services and zones.")
+    @Command(name = "list", description = "List the overrides of instances, services and zones.")
     static final class ListAll implements Callable<Integer> {
         private static final int PAGE_SIZE = 1_000; // the server's maximum page size
 
@@ -91,7 +94,7 @@ final class OverrideCommand extends CommandGroup {
         @Option(
                 names = {"-n", "--namespace", "--ns"},
                 paramLabel = "NAMESPACE",
-                description = "Those of this namespace; default: of all.")
+                description = "Namespace to list. Default: all namespaces.")
         private String namespace = "";
 
         @Mixin

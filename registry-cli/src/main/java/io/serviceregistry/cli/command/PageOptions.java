@@ -5,13 +5,16 @@ import picocli.CommandLine.Option;
 
 /** The pagination options {@code --limit} and {@code --page-token}. */
 final class PageOptions {
-    @Option(names = "--limit", paramLabel = "N", description = "The first N only; the answer says how many match.")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Maximum number of instances to list. The output includes the total number of matches.")
     private int limit;
 
     @Option(
             names = "--page-token",
             paramLabel = "TOKEN",
-            description = "Go on after an answer, by its next_page_token (see -o json).")
+            description = "Fetch the next page, using the next_page_token from the previous JSON output.")
     private String token = "";
 
     /** Returns the query with the limit and the page token applied. */

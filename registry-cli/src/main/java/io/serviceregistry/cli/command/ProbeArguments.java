@@ -27,49 +27,49 @@ final class ProbeArguments {
             names = "--probe",
             paramLabel = "[NAME=]KIND[@ENDPOINT][:PATH]",
             converter = ProbeConverter.class,
-            description = "A check that the cluster runs: tcp, http:/health or grpc[:SERVICE], at the first endpoint"
-                    + " or a named one; repeatable. The instance is DOWN until it passes.")
+            description = "Health check that the cluster runs against the first endpoint or a named one: tcp,"
+                    + " http:/health or grpc[:SERVICE]. The instance is DOWN until the check passes." + " Repeatable.")
     private List<Check> probed = new ArrayList<>();
 
     @Option(
             names = "--probe-interval",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "The time between two runs. Default: 10s.")
+            description = "Time between probes. Default: 10s.")
     private Duration interval = Duration.ZERO;
 
     @Option(
             names = "--probe-timeout",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "The longest run. Default: 2s, less with short intervals.")
+            description = "Timeout of each probe. Default: 2s, or less if the interval is short.")
     private Duration timeout = Duration.ZERO;
 
     @Option(
             names = "--probe-successes",
             paramLabel = "N",
-            description = "Passes after so many good runs in a row. Default: 1.")
+            description = "Consecutive successes before the check is passing. Default: 1.")
     private int successes;
 
     @Option(
             names = "--probe-failures",
             paramLabel = "N",
-            description = "Critical after so many bad runs in a row. Default: 3.")
+            description = "Consecutive failures before the check is critical. Default: 3.")
     private int failures;
 
     @Option(
             names = "--probe-header",
             paramLabel = "NAME:VALUE",
-            description = "HTTP and gRPC: a header, whose value readers do not see; repeatable.")
+            description = "Header to send with HTTP and gRPC probes. Its value is hidden in query results. Repeatable.")
     private List<String> headers = new ArrayList<>();
 
-    @Option(names = "--probe-skip-verify", description = "HTTP and gRPC with TLS: accept any certificate.")
+    @Option(names = "--probe-skip-verify", description = "Skip TLS certificate verification in HTTP and gRPC probes.")
     private boolean skipVerify;
 
     @Option(
             names = "--probe-method",
             paramLabel = "METHOD",
-            description = "HTTP: GET, HEAD, POST or OPTIONS. Default: GET.")
+            description = "Method of HTTP probes: GET, HEAD, POST or OPTIONS. Default: GET.")
     private String method = "";
 
     @Option(
@@ -77,17 +77,21 @@ final class ProbeArguments {
             paramLabel = "CODE",
             split = "\\s*,\\s*",
             splitSynopsisLabel = ",",
-            description = "HTTP: the statuses that pass. Default: 2xx, and 429 warns.")
+            description = "HTTP status codes that count as passing. Default: 2xx, with 429 as a warning.")
     private List<Integer> statuses = new ArrayList<>();
 
-    @Option(names = "--probe-body", paramLabel = "TEXT", description = "HTTP: a text that the body must contain.")
+    @Option(
+            names = "--probe-body",
+            paramLabel = "TEXT",
+            description = "Text that the response body of an HTTP probe must contain.")
     private String bodyContains = "";
 
     @Option(
             names = "--remove-critical-after",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "Removed once one of its checks has been critical so long. Default: never.")
+            description = "Deregister the instance once any of its checks has been critical for this long. Default:"
+                    + " never.")
     private @Nullable Duration removeAfter;
 
     boolean isGiven() {
@@ -110,7 +114,7 @@ final class ProbeArguments {
         if (after != null) {
             if (all.isEmpty() || after.toMillis() < 1) {
                 throw new ParameterException(
-                        commandLine(), "--remove-critical-after needs a time above 0, and a --check or --probe");
+                        commandLine(), "--remove-critical-after needs a positive duration, and a --check or --probe");
             }
             all.replaceAll(check -> check.withRemoveAfter(after));
         }
@@ -136,7 +140,8 @@ final class ProbeArguments {
         for (String header : headers) {
             String[] parts = header.split("[:=]", 2);
             if (parts.length < 2 || byName.put(parts[0].strip(), parts[1].strip()) != null) {
-                throw new ParameterException(commandLine(), "--probe-header takes NAME:VALUE, each name once");
+                throw new ParameterException(
+                        commandLine(), "--probe-header must be NAME:VALUE, and each name may occur only once");
             }
         }
         return byName;

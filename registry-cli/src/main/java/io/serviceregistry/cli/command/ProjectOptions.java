@@ -12,13 +12,19 @@ import picocli.CommandLine.Option;
 
 /** Options that select a Docker Compose project. Without them, the project in the working directory is used. */
 class ProjectOptions {
-    @Option(names = "--compose-file", paramLabel = "FILE", description = "Its file, as Compose's own --file.")
+    @Option(names = "--compose-file", paramLabel = "FILE", description = "Compose file, passed to Compose as --file.")
     private List<Path> files = new ArrayList<>();
 
-    @Option(names = "--env-file", paramLabel = "FILE", description = "Its environment, as Compose's own --env-file.")
+    @Option(
+            names = "--env-file",
+            paramLabel = "FILE",
+            description = "Environment file, passed to Compose as --env-file.")
     private @Nullable Path environment;
 
-    @Option(names = "--project", paramLabel = "NAME", description = "Its name, as Compose's own --project-name.")
+    @Option(
+            names = "--project",
+            paramLabel = "NAME",
+            description = "Project name, passed to Compose as --project-name.")
     private @Nullable String project;
 
     /** Returns the nodes of the project, and fails if it has none. */
@@ -26,7 +32,9 @@ class ProjectOptions {
         List<ComposeNode> nodes = project.nodes();
         if (nodes.isEmpty()) {
             throw new CliException(
-                    ExitCode.NOT_FOUND, "NO_NODES", "Compose knows no node of this project: start them with its 'up'");
+                    ExitCode.NOT_FOUND,
+                    "NO_NODES",
+                    "the Compose project has no registry nodes: start them with 'docker compose up'");
         }
         return nodes;
     }

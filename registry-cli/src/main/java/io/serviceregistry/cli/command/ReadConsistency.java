@@ -20,16 +20,17 @@ final class ReadConsistency {
             paramLabel = "linearizable|local|at-least=REV",
             converter = Converter.class,
             description = {
-                "linearizable (default): reflects every write acknowledged before.",
-                "at-least=REV: reflects at least that revision.",
-                "local: what one node has, even without a majority; says how old it may be."
+                "Read consistency level.",
+                "linearizable (default): includes every previously acknowledged write.",
+                "at-least=REV: includes at least this revision.",
+                "local: reads one node's state, even without a quorum, and reports how stale it may be."
             })
     private ReadOptions read = ReadOptions.linearizable();
 
     @Option(
             names = "--max-age",
             paramLabel = "DURATION",
-            description = "With local: refuse an answer that may be older.")
+            description = "Maximum staleness of a local read. Fails if the data may be older.")
     private @Nullable Duration maxAge;
 
     ReadOptions options() {
@@ -61,10 +62,10 @@ final class ReadConsistency {
                     return ReadOptions.atLeast(Long.parseLong(value.substring(AT_LEAST.length())));
                 }
             } catch (IllegalArgumentException e) {
-                throw new TypeConversionException("'" + value + "' names no revision (expected: at-least=NUMBER)");
+                throw new TypeConversionException("'" + value + "' has no valid revision (expected: at-least=NUMBER)");
             }
             throw new TypeConversionException(
-                    "'" + value + "' is no consistency (expected: linearizable, local, or at-least=REV)");
+                    "'" + value + "' is not a consistency level (expected: linearizable, local, or at-least=REV)");
         }
     }
 }

@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
         name = "register",
         description = {
             "Register an instance and print its lease.",
-            "With --keep-alive: stay, renew, and deregister at the end. With a COMMAND: for as long as that runs."
+            "With --keep-alive, keeps running, renews the lease, and deregisters the instance on"
+                    + " exit. With a COMMAND, does so for as long as the command runs."
         })
 final class Register implements Callable<Integer> {
     private final Session session;
@@ -38,17 +39,20 @@ final class Register implements Callable<Integer> {
     @Mixin
     private ProbeArguments probes = new ProbeArguments();
 
-    @Option(names = "--if-absent", description = "Refuse when the instance is there, rather than take it over.")
+    @Option(names = "--if-absent", description = "Fail if the instance is already registered, instead of replacing it.")
     private boolean ifAbsent;
 
-    @Option(names = "--keep-alive", description = "Renew until interrupted, or until COMMAND ends; then deregister.")
+    @Option(
+            names = "--keep-alive",
+            description = "Renew the lease until interrupted or until COMMAND exits, then deregister.")
     private boolean keepAlive;
 
     @Parameters(
             index = "1..*",
             arity = "0..*",
             paramLabel = "COMMAND",
-            description = "With --keep-alive, after --: what to run while registered. Its exit code becomes ours.")
+            description = "Command to run while the instance is registered, given after --. Requires --keep-alive."
+                    + " registryctl exits with the command's exit code.")
     private List<String> program = new ArrayList<>();
 
     Register(Session session) {

@@ -21,17 +21,17 @@ import picocli.CommandLine.ScopeType;
         mixinStandardHelpOptions = true,
         versionProvider = RegistryCtl.Version.class,
         sortOptions = false,
-        description = "Talk to a service registry, and run one on this machine.",
+        description = "Command-line client for the service registry. Also runs a local cluster.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done",
-            "1:did not work out",
-            "2:the command line is wrong, or the registry refuses a value",
+            "0:success",
+            "1:general failure",
+            "2:invalid command line, or a value that the registry rejects",
             "3:not found",
-            "4:unavailable; nothing was applied",
-            "5:indeterminate: it may have been applied",
-            "6:fenced: a newer registration holds the instance",
-            "7:refused: no valid token, or a missing right"
+            "4:unavailable; the change was not applied",
+            "5:outcome unknown; the change may have been applied",
+            "6:fenced; a newer registration has replaced the lease",
+            "7:access denied; no valid token, or a missing permission"
         })
 public final class RegistryCtl extends CommandGroup {
     private static final char UNREADABLE = '\uFFFD';
@@ -150,7 +150,7 @@ public final class RegistryCtl extends CommandGroup {
             if (argument.indexOf(UNREADABLE) >= 0) {
                 throw new ParameterException(
                         parsed.asCommandLineList().get(0),
-                        "'" + argument + "' is not UTF-8, or there is no locale C.UTF-8");
+                        "'" + argument + "' is not UTF-8, or the locale C.UTF-8 is not installed");
             }
         }
         return new RunLast().execute(parsed);

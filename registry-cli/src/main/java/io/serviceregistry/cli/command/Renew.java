@@ -15,16 +15,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code renew} command, which renews the lease of an instance once. */
-@Command(
-        name = "renew",
-        description = "Renew the lease of an instance once: of whoever holds it, or only of the lease given.")
+@Command(name = "renew", description = "Renew the lease of an instance once.")
 final class Renew implements Callable<Integer> {
     private final Session session;
 
     @Mixin
     private InstanceArguments instance = new InstanceArguments();
 
-    @Option(names = "--lease", paramLabel = "N", description = "The lease; default: the one the instance has now.")
+    @Option(
+            names = "--lease",
+            paramLabel = "N",
+            description = "Id of the lease to renew. Default: the instance's current lease.")
     private @Nullable Long lease;
 
     Renew(Session session) {
@@ -50,7 +51,7 @@ final class Renew implements Callable<Integer> {
                     () -> session.terminal()
                             .answer((status == RenewalStatus.RECOVERED ? "Recovered " : "Renewed ") + instance.key()
                                     + ": lease " + leaseId
-                                    + (status == RenewalStatus.RECOVERED ? ", which had lapsed" : "")));
+                                    + (status == RenewalStatus.RECOVERED ? ", which had expired" : "")));
         }
         return 0;
     }
@@ -67,7 +68,7 @@ final class Renew implements Callable<Integer> {
                 throw new CliException(
                         ExitCode.NOT_FOUND,
                         "LEASE_UNKNOWN",
-                        "lease " + leaseId + " of " + instance.key() + " is not known: removed, or never granted");
+                        "lease " + leaseId + " of " + instance.key() + " is unknown: it was removed or never granted");
             case DENIED ->
                 throw new CliException(
                         ExitCode.REFUSED,
@@ -75,7 +76,9 @@ final class Renew implements Callable<Integer> {
                         "the caller lacks REGISTER on the service of lease " + leaseId);
             case UNRECOGNIZED ->
                 throw new CliException(
-                        ExitCode.FAILED, "UNRECOGNIZED", "the registry gives an outcome that is too new to be known");
+                        ExitCode.FAILED,
+                        "UNRECOGNIZED",
+                        "the registry returned a renewal status that this version of registryctl does not recognize");
         }
     }
 }

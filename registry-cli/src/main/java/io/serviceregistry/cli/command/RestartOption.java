@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 
 /** The {@code --no-restart} option, which disables the automatic restart of local nodes. */
 final class RestartOption {
-    @Option(names = "--no-restart", description = "Do not start a node again that ends by itself.")
+    @Option(names = "--no-restart", description = "Do not restart nodes that exit unexpectedly.")
     private boolean noRestart;
 
     Optional<Supervision> supervision() {

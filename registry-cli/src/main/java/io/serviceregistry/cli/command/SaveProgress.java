@@ -17,7 +17,7 @@ final class SaveProgress implements BackupProgress, AutoCloseable {
     @Override
     public void written(String address, long bytes) {
         if (bytes < before && !session.isJson()) {
-            session.terminal().notice(address + " begins anew");
+            session.terminal().notice("Restarting the download from " + address);
         }
         line.bytes(address, bytes);
         before = bytes;

@@ -19,19 +19,23 @@ final class ScopeArguments {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "SERVICE", description = "The service of one instance.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "SERVICE",
+            description = "Service name, to select a single instance.")
     private @Nullable String ofService;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "That instance within its service.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "Id of the instance.")
     private @Nullable String id;
 
-    @Option(names = "--service", paramLabel = "SERVICE", description = "Every instance of this service.")
+    @Option(names = "--service", paramLabel = "SERVICE", description = "Select all instances of this service.")
     private @Nullable String service;
 
     @Option(
             names = "--zone",
             paramLabel = "ZONE",
-            description = "Every instance of the namespace that is in this zone, of whatever service.")
+            description = "Select all instances in this zone, across all services of the namespace.")
     private @Nullable String zone;
 
     @Mixin
@@ -42,7 +46,7 @@ final class ScopeArguments {
         if (named != 1 || (ofService != null && id == null)) {
             throw new ParameterException(
                     Objects.requireNonNull(command).commandLine(),
-                    "name one of SERVICE ID, --service SERVICE and --zone ZONE");
+                    "specify exactly one of SERVICE ID, --service SERVICE and --zone ZONE");
         }
         if (service != null) {
             return OverrideScope.service(namespace.value(), service);

@@ -7,7 +7,7 @@ final class SelectorOption {
     @Option(
             names = {"-l", "--selector"},
             paramLabel = "SELECTOR",
-            description = "Only those that match, such as 'version=2,zone in (a,b),!canary'.")
+            description = "Include only instances that match this selector, such as 'version=2,zone in (a,b),!canary'.")
     private String selector = "";
 
     String value() {

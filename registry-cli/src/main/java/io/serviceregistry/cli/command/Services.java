@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The {@code services} command, which lists the services of a namespace. */
-@Command(name = "services", description = "List the services of a namespace with the number of their instances.")
+@Command(name = "services", description = "List the services of a namespace with their instance counts.")
 final class Services implements Callable<Integer> {
     private static final int PAGE_SIZE = 1_000; // the server's maximum page size
 

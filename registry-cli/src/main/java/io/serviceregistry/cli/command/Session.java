@@ -153,7 +153,7 @@ public final class Session {
                         ExitCode.NOT_FOUND,
                         "NO_LOCAL_CLUSTER",
                         "no local cluster in " + stateFolder().root() + ": start one with '" + hint("cluster up")
-                                + "'; 'cluster status --address HOST:PORT' looks at another"));
+                                + "', or inspect another cluster with 'cluster status --address HOST:PORT'"));
     }
 
     /** Returns the directory of the local cluster, which may not exist yet. */
@@ -162,7 +162,7 @@ public final class Session {
                 .orElseThrow(() -> new CliException(
                         ExitCode.USAGE,
                         "NO_FOLDER",
-                        "name a folder for the local cluster with --dir or REGISTRY_HOME_DIR"));
+                        "specify a directory for the local cluster with --dir or REGISTRY_HOME_DIR"));
     }
 
     /** Returns the directory of the node's jars. */
@@ -170,7 +170,9 @@ public final class Session {
         Installation installation = surroundings.installation();
         if (installation == null) {
             throw new CliException(
-                    ExitCode.FAILED, "NO_CHECKOUT", "this program does not know where nodes are: use bin/registryctl");
+                    ExitCode.FAILED,
+                    "NO_CHECKOUT",
+                    "cannot locate the node's jars: start this program with bin/registryctl");
         }
         return installation.nodeJars();
     }

@@ -13,7 +13,10 @@ import picocli.CommandLine.Mixin;
 /** The {@code instance} command, which prints the details of one instance. */
 @Command(
         name = "instance",
-        description = "Show one instance in whatever status: its lease, and why its status is what it is.")
+        description = {
+            "Show the details of an instance.",
+            "Works for an instance in any status. Includes its lease and the cause of its status."
+        })
 final class ShowInstance implements Callable<Integer> {
     private final Session session;
 

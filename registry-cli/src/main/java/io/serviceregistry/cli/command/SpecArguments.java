@@ -19,10 +19,10 @@ import picocli.CommandLine.Parameters;
 
 /** Command-line arguments that describe the instance to register. Lengths and counts are validated by the server. */
 final class SpecArguments {
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The service.")
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     private String service = "";
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "The instance within its service.")
+    @Option(names = "--id", required = true, paramLabel = "ID", description = "Instance id, unique within the service.")
     private String id = "";
 
     @Mixin
@@ -32,53 +32,54 @@ final class SpecArguments {
             names = "--endpoint",
             paramLabel = "[NAME=]URI",
             converter = EndpointConverter.class,
-            description =
-                    "Where it takes calls, such as http://10.0.0.7:8080; repeatable, the first is the primary one.")
+            description = "Address of the instance, such as http://10.0.0.7:8080. Repeatable; the first is the"
+                    + " primary endpoint.")
     private List<Endpoint> endpoints = new ArrayList<>();
 
     @Option(
             names = "--ttl",
             paramLabel = "DURATION|none",
             converter = DurationOrWord.Ttl.class,
-            description = "Lapses after so long without a renewal; none: stays until deregistered."
-                    + " Default: 15s, but none with --probe and without --keep-alive.")
+            description = "Time after which the lease expires unless it is renewed. With 'none', the instance stays"
+                    + " until it is deregistered. Default: 15s, or none if --probe is used without" + " --keep-alive.")
     private @Nullable DurationOrWord ttl;
 
     @Option(
             names = "--remove-after",
             paramLabel = "DURATION|never",
             converter = DurationOrWord.RemoveAfter.class,
-            description = "Removed so long after the lapse. Default: 60s.")
+            description = "Time between the expiry of the lease and the removal of the instance. Default: 60s.")
     private @Nullable DurationOrWord removeAfter;
 
-    @Option(names = "--meta", paramLabel = "KEY=VALUE", description = "A pair of metadata; repeatable.")
+    @Option(names = "--meta", paramLabel = "KEY=VALUE", description = "Metadata entry. Repeatable.")
     private Map<String, String> metadata = new LinkedHashMap<>();
 
-    @Option(names = "--tag", paramLabel = "TAG", description = "A label; repeatable.")
+    @Option(names = "--tag", paramLabel = "TAG", description = "Tag of the instance. Repeatable.")
     private List<String> tags = new ArrayList<>();
 
-    @Option(names = "--zone", paramLabel = "ZONE", description = "The failure domain.")
+    @Option(names = "--zone", paramLabel = "ZONE", description = "Zone (failure domain) of the instance.")
     private String zone = "";
 
     @Option(
             names = "--weight",
             paramLabel = "N",
             defaultValue = "100",
-            description = "Its share of the calls relative to its peers; default: ${DEFAULT-VALUE}.")
+            description = "Load-balancing weight, relative to the other instances. Default: ${DEFAULT-VALUE}.")
     private int weight = InstanceSpec.DEFAULT_WEIGHT;
 
     @Option(
             names = "--status",
             paramLabel = "STATUS",
             defaultValue = "UP",
-            description = "STARTING, UP, DOWN, OUT_OF_SERVICE or DRAINING; default: ${DEFAULT-VALUE}.")
+            description = "Initial status: STARTING, UP, DOWN, OUT_OF_SERVICE or DRAINING. Default: ${DEFAULT-VALUE}.")
     private ReportedStatus status = ReportedStatus.UP;
 
     @Option(
             names = "--check",
             paramLabel = "NAME=RESULT[:OUTPUT]",
             converter = CheckConverter.class,
-            description = "A named check: passing, warning or critical, and what it printed; repeatable.")
+            description = "Self-reported health check, with its result (passing, warning or critical) and optional"
+                    + " output. Repeatable.")
     private List<Check> checks = new ArrayList<>();
 
     /** Builds the instance spec. An instance that has probes and is not kept alive has no TTL unless {@code --ttl} is given. */

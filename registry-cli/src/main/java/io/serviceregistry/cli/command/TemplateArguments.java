@@ -35,7 +35,7 @@ final class TemplateArguments {
                 sources.add(source.toRealPath());
                 if (templates.put(target(names[1]), template) != null
                         || !Collections.disjoint(sources, templates.keySet())) {
-                    throw wrong(pair, "a FILE that is named once, and is no template");
+                    throw wrong(pair, "a FILE that is used only once and is not a template");
                 }
             } catch (IOException e) {
                 throw new CliException(

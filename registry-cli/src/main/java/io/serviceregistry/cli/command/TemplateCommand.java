@@ -39,24 +39,29 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "template",
         description = {
-            "Write files from Mustache templates, such as the upstreams of a proxy, and keep them current until interrupted. While the registry is away they stay as they are. SIGHUP ends it only at a terminal.",
+            "Render files from Mustache templates and keep them up to date.",
+            "A typical use is the upstream list of a proxy. Runs until interrupted, and leaves the"
+                    + " files unchanged while the registry is unreachable. SIGHUP stops it only if it runs in a"
+                    + " terminal.",
             "",
             "  {{#service payments}}",
             "  server {{address}} weight={{weight}};",
             "  {{/service}}",
             "",
-            "The section 'service [NAMESPACE/]NAME [SELECTOR]' repeats for each healthy instance with a usable address; with ^ for # it stands where there is none. Within it:",
+            "The section 'service [NAMESPACE/]NAME [SELECTOR]' repeats for each healthy instance with"
+                    + " a usable address. With ^ instead of #, it renders only if there is none. Its fields:",
             "  address, host, port, scheme  of the first endpoint; address is host:port",
             "  name, namespace              of the service",
             "  id, zone, weight, meta.KEY   as registered",
             "  weight256                    the weight, scaled down to HAProxy's 1..256",
-            "  -index, #-first, #-last      the place in the list, from 1",
-            "  #ip                          if the host is an address, not a name",
+            "  -index, #-first, #-last      position in the list, starting at 1",
+            "  #ip                          if the host is an IP address",
             "  #tag.NAME, #meta.KEY         if the instance has it",
             "  #tags                        for each tag, which is {{.}}",
             "  #endpoint.NAME               with the address of that endpoint",
             "The section 'services [NAMESPACE/] [SELECTOR]' repeats for each service, with name, namespace and the section #instances, which has the fields above.",
-            "A text is one word of up to 255 of A-Z a-z 0-9 . _ -; any other character, and a missing text, becomes _.",
+            "Values are limited to 255 characters from A-Z a-z 0-9 . _ -. Any other character, and a"
+                    + " missing value, is rendered as _.",
             ""
         })
 final class TemplateCommand implements Callable<Integer> {
@@ -68,15 +73,15 @@ final class TemplateCommand implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "TEMPLATE:FILE",
-            description = "A template, read at the start, and the file that it makes.")
+            description = "Template file, read at startup, and the output file to render.")
     private List<String> pairs = List.of();
 
     @Option(
             names = "--check",
             paramLabel = "COMMAND",
-            description =
-                    "For sh, before files are replaced, with the new files as $1, $2 and so on: 'haproxy -c -f \"$1\"'."
-                            + " If it fails, all files stay as they are, and it is repeated every 5s.")
+            description = "Shell command that validates the new files before they are installed. It receives them"
+                    + " as $1, $2 and so on: 'haproxy -c -f \"$1\"'. If it fails, no file is replaced, and it"
+                    + " is retried every 5s.")
     private @Nullable String check;
 
     @Option(
@@ -88,22 +93,23 @@ final class TemplateCommand implements Callable<Integer> {
     @Option(
             names = "--reload",
             paramLabel = "COMMAND",
-            description = "For sh, at the start and after files have changed. Repeated every 5s while it fails.")
+            description = "Shell command to run at startup and after files have changed. Retried every 5s if it fails.")
     private @Nullable String reload;
 
     @Option(
             names = "--reload-timeout",
             paramLabel = "DURATION",
-            description = "After which the command of --reload or --check is killed; default: 30s.")
+            description = "Time after which a --reload or --check command is killed. Default: 30s.")
     private Duration reloadTimeout = Duration.ofSeconds(30);
 
     @Option(
             names = "--quiet-period",
             paramLabel = "DURATION",
-            description = "Write when nothing has changed for so long, or after five times that; default: 1s.")
+            description = "Time without changes to wait before writing. Writes after five times this period at the"
+                    + " latest. Default: 1s.")
     private Duration quiet = Duration.ofSeconds(1);
 
-    @Option(names = "--once", description = "Write, reload, and end.")
+    @Option(names = "--once", description = "Render the files, run the reload command, and exit.")
     private boolean once;
 
     @Mixin
@@ -120,10 +126,10 @@ final class TemplateCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Map<Path, FileTemplate> templates = TemplateArguments.read(pairs, namespace.value());
         if (check != null && !check.matches("(?s).*\\$\\{?[1-9@*].*")) {
-            notice("the command of --check does not use \"$1\", so it does not see the new file");
+            notice("the --check command does not use \"$1\", so it does not validate the new file");
         }
         if (!once) {
-            Signals.surviveHangUp(() -> notice("SIGHUP changes nothing: templates are read at the start"));
+            Signals.surviveHangUp(() -> notice("ignoring SIGHUP: templates are only read at startup"));
         }
         try (RegistryClient client = session.connectForLong()) {
             Map<ViewQuery, LiveView> views = new LinkedHashMap<>();
@@ -154,7 +160,7 @@ final class TemplateCommand implements Callable<Integer> {
             if (once) {
                 throw away;
             }
-            notice(away.getMessage() + "; the files stay as they are until the registry answers");
+            notice(away.getMessage() + "; the files stay unchanged until the registry responds");
         }
     }
 

@@ -15,25 +15,32 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code token} commands, which manage tokens. Secrets are generated locally, and only their hashes reach the registry. */
-@Command(name = "token", description = "Make, list and revoke tokens.")
+@Command(name = "token", description = "Create, list and revoke tokens.")
 final class TokenCommand extends CommandGroup {
     /** Generates an operator token offline. */
     @Command(
             name = "new",
             description = {
-                "Make an operator's token, and its line for auth.operators. Needs no registry.",
-                "It may do everything through each node that has the line."
+                "Generate an operator token and its line for auth.operators.",
+                "Works offline. The token has all permissions on every node whose auth.operators file"
+                        + " contains the line."
             })
     static final class New implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "NAME", description = "The token's name: 1 to 64 of [A-Za-z0-9._-].")
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "Token name: 1 to 64 characters from [A-Za-z0-9._-].")
         private String name = "";
 
         @Mixin
         private TokenOutput output = new TokenOutput();
 
-        @Option(names = "--operators", paramLabel = "FILE", description = "Append the line to this file.")
+        @Option(
+                names = "--operators",
+                paramLabel = "FILE",
+                description = "Append the token's line to this operators file.")
         private @Nullable Path operators;
 
         New(Session session) {
@@ -53,9 +60,10 @@ final class TokenCommand extends CommandGroup {
                 session.terminal()
                         .notice(
                                 operators == null
-                                        ? "Add this line to the file auth.operators of each node:\n"
+                                        ? "Add this line to the auth.operators file of each node:\n"
                                                 + token.operatorLine()
-                                        : "Its line is in " + operators + ", for auth.operators of each node.");
+                                        : "Added the token's line to " + operators
+                                                + ". Use this file as auth.operators on each node.");
             }
             return 0;
         }
@@ -64,11 +72,17 @@ final class TokenCommand extends CommandGroup {
     /** Creates a token with a grant. */
     @Command(
             name = "create",
-            description = "Make a token with rights. It is shown once: the registry gets its hash alone.")
+            description = {
+                "Create a token with the given permissions.",
+                "The token is shown only once, because the registry stores only its hash."
+            })
     static final class Create implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "NAME", description = "The token's name: 1 to 64 of [A-Za-z0-9._-].")
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "Token name: 1 to 64 characters from [A-Za-z0-9._-].")
         private String name = "";
 
         @Mixin
@@ -98,7 +112,10 @@ final class TokenCommand extends CommandGroup {
     /** Lists the tokens. */
     @Command(
             name = "list",
-            description = "List the tokens, without secrets. Those of operators are in the nodes' files.")
+            description = {
+                "List the tokens, without their secrets.",
+                "Operator tokens are not listed. They are in the auth.operators file of each node."
+            })
     static final class ListAll implements Callable<Integer> {
         private final Session session;
 
@@ -116,11 +133,14 @@ final class TokenCommand extends CommandGroup {
     }
 
     /** Revokes a token. */
-    @Command(name = "revoke", description = "Make a token void on all nodes.")
+    @Command(name = "revoke", description = "Revoke a token on all nodes.")
     static final class Revoke implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "NAME", description = "The token's name: 1 to 64 of [A-Za-z0-9._-].")
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "Token name: 1 to 64 characters from [A-Za-z0-9._-].")
         private String name = "";
 
         Revoke(Session session) {

@@ -17,10 +17,10 @@ final class TokenOutput {
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description = "Write the token into a file that only you may read, and do not print it.")
+            description = "Write the token to this file, readable only by you, instead of printing it.")
     private @Nullable Path file;
 
-    @Option(names = "--force", description = "Replace a file that is there.")
+    @Option(names = "--force", description = "Overwrite the file if it exists.")
     private boolean force;
 
     /**
@@ -42,7 +42,7 @@ final class TokenOutput {
             });
             session.answer(
                     json.putNull("token").put("file", target.toString()),
-                    () -> session.terminal().notice("The token is in " + target + '.'));
+                    () -> session.terminal().notice("Wrote the token to " + target + '.'));
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, "NOT_WRITTEN", target + " cannot be written: " + e);
         }

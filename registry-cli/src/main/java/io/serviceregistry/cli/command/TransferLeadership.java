@@ -8,11 +8,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The {@code transfer-leadership} command, which makes another node the Raft leader. */
-@Command(name = "transfer-leadership", description = "Hand leadership to a node; without one, to any other node.")
+@Command(name = "transfer-leadership", description = "Transfer leadership to another node.")
 final class TransferLeadership implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "The node to lead.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "NODE",
+            description = "Id of the new leader. Default: any other node.")
     private String node = "";
 
     TransferLeadership(Session session) {

@@ -137,12 +137,12 @@ final class Trust {
                 options.key().or(() -> environment.apply("REGISTRY_KEY")).map(name -> file("--key", name));
         if (cert.isEmpty()) {
             if (options.key().isPresent()) {
-                throw new IllegalArgumentException("--key goes with --cert");
+                throw new IllegalArgumentException("--key requires --cert");
             }
             return tls;
         }
         if (tls.isEmpty()) {
-            throw new IllegalArgumentException("--cert and REGISTRY_CERT need TLS: give --ca or REGISTRY_CA");
+            throw new IllegalArgumentException("--cert and REGISTRY_CERT need TLS: set --ca or REGISTRY_CA");
         }
         return Optional.of(tls.get().withCertificate(cert.get(), key.orElse(cert.get())));
     }
@@ -166,7 +166,7 @@ final class Trust {
             }
             return content;
         } catch (IOException e) {
-            throw new IllegalArgumentException(file + " is no file that this user may read", e);
+            throw new IllegalArgumentException(file + " is not a readable file", e);
         }
     }
 }

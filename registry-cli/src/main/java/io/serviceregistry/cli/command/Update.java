@@ -20,7 +20,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The {@code update} command, which changes the status, metadata, health checks or weight of an instance. */
-@Command(name = "update", description = "Change what an instance says of itself. What is not given stays as it is.")
+@Command(
+        name = "update",
+        description = {
+            "Update the status, metadata, checks or weight of an instance.",
+            "Fields that are not specified stay unchanged."
+        })
 final class Update implements Callable<Integer> {
     private final Session session;
 
@@ -30,35 +35,42 @@ final class Update implements Callable<Integer> {
     @Mixin
     private InstanceArguments instance = new InstanceArguments();
 
-    @Option(names = "--status", paramLabel = "STATUS", description = "STARTING, UP, DOWN, OUT_OF_SERVICE or DRAINING.")
+    @Option(
+            names = "--status",
+            paramLabel = "STATUS",
+            description = "New status: STARTING, UP, DOWN, OUT_OF_SERVICE or DRAINING.")
     private @Nullable ReportedStatus status;
 
     @Option(
             names = "--meta",
             paramLabel = "KEY=VALUE",
-            description = "A pair of metadata; repeatable. All pairs given replace all pairs there were.")
+            description = "Metadata entry. Repeatable. The given entries replace all existing metadata.")
     private @Nullable Map<String, String> metadata;
 
     @Option(
             names = "--check",
             paramLabel = "NAME=RESULT[:OUTPUT]",
             converter = CheckConverter.class,
-            description = "A named check; repeatable. All checks and probes given replace all there were.")
+            description =
+                    "Self-reported health check. Repeatable. The given checks and probes replace all existing ones.")
     private List<Check> reported = new ArrayList<>();
 
     @Mixin
     private ProbeArguments probes = new ProbeArguments();
 
-    @Option(names = "--weight", paramLabel = "N", description = "Its share of the calls relative to its peers.")
+    @Option(
+            names = "--weight",
+            paramLabel = "N",
+            description = "Load-balancing weight, relative to the other instances.")
     private @Nullable Integer weight;
 
-    @Option(names = "--lease", paramLabel = "N", description = "Refuse unless this lease is the current one.")
+    @Option(names = "--lease", paramLabel = "N", description = "Update only if this is the instance's current lease.")
     private long lease;
 
     @Option(
             names = "--expected-revision",
             paramLabel = "REV",
-            description = "Refuse unless the instance last changed at this revision.")
+            description = "Update only if the instance was last modified at this revision.")
     private long expectedRevision;
 
     Update(Session session) {
@@ -71,7 +83,7 @@ final class Update implements Callable<Integer> {
         if (status == null && metadata == null && checks.isEmpty() && weight == null) {
             throw new ParameterException(
                     Objects.requireNonNull(command).commandLine(),
-                    "nothing to update: give --status, --meta, --check, --probe or --weight");
+                    "nothing to update: specify --status, --meta, --check, --probe or --weight");
         }
         InstanceUpdate update = new InstanceUpdate(
                 instance.key(), lease, expectedRevision, status, metadata, checks.isEmpty() ? null : checks, weight);

@@ -24,15 +24,18 @@ import picocli.CommandLine.Parameters;
 /** The {@code watch} command, which prints the instances of services and then every change, until it is interrupted. */
 @Command(
         name = "watch",
-        description = "Follow services: what there is, then every change with its reason, until interrupted. Goes on at"
-                + " another node when one is lost.")
+        description = {
+            "Watch services for changes.",
+            "Prints the current instances, then every change with its reason, until interrupted. If a"
+                    + " node fails, the watch resumes on another node."
+        })
 final class Watch implements Callable<Integer> {
     private final Session session;
 
     @Parameters(
             arity = "0..*",
             paramLabel = "SERVICE",
-            description = "The services, at most 100; none: all of the namespace.")
+            description = "Services to watch, at most 100. Default: all services in the namespace.")
     private List<String> services = List.of();
 
     @ArgGroup
@@ -44,7 +47,7 @@ final class Watch implements Callable<Integer> {
     @Mixin
     private NamespaceOption namespace = new NamespaceOption();
 
-    @Option(names = "--once", description = "End when what there is has been printed.")
+    @Option(names = "--once", description = "Print the current instances and exit.")
     private boolean once;
 
     Watch(Session session) {

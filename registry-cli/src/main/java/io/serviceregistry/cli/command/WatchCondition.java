@@ -33,7 +33,7 @@ final class WatchCondition {
             boolean isBack = isAway;
             hasFollowed = true;
             isAway = false;
-            return isBack ? Optional.of("going on at " + following.node()) : Optional.empty();
+            return isBack ? Optional.of("watch resumed on " + following.node()) : Optional.empty();
         }
         return current instanceof WatchState.Connecting connecting && hasFollowed
                 ? Optional.ofNullable(connecting.cause()).flatMap(this::trouble)
@@ -50,6 +50,6 @@ final class WatchCondition {
             return Optional.empty();
         }
         isAway = true;
-        return Optional.of(cause.getMessage() + "; asking another node");
+        return Optional.of(cause.getMessage() + "; trying another node");
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /** The {@code whoami} command, which prints the caller's identity and permissions. */
-@Command(name = "whoami", description = "Show who you are to the registry, and what you may do.")
+@Command(name = "whoami", description = "Show your identity and permissions.")
 final class WhoAmI implements Callable<Integer> {
     private final Session session;
 

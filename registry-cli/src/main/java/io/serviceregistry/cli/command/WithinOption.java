@@ -9,8 +9,8 @@ final class WithinOption {
             names = "--within",
             paramLabel = "DURATION",
             defaultValue = "5m",
-            description =
-                    "Calls of this time count; default: ${DEFAULT-VALUE}. Nodes remember a day, since their start.")
+            description = "Check the calls made within this period. Nodes keep at most one day of calls, and none"
+                    + " from before their last start. Default: ${DEFAULT-VALUE}.")
     private Duration within = Duration.ZERO;
 
     Duration value() {

@@ -21,10 +21,10 @@ final class WrongCommandLine {
         if (thrown instanceof UnmatchedArgumentException unmatched) {
             String first = unmatched.getUnmatched().get(0);
             String what = unmatched.isUnknownOption()
-                    ? "there is no option '" + Redacted.key(first) + "'"
+                    ? "unknown option '" + Redacted.key(first) + "'"
                     : command.getSubcommands().isEmpty()
-                            ? "'" + first + "' is one argument too many"
-                            : "there is no command '" + first + "'";
+                            ? "unexpected argument '" + first + "'"
+                            : "unknown command '" + first + "'";
             List<String> similar = unmatched.getSuggestions(); // most similar first
             return similar.isEmpty() ? what : what + "; did you mean " + similar.get(0) + "?";
         }
@@ -35,7 +35,7 @@ final class WrongCommandLine {
     static ParameterException noCommand(CommandLine command) {
         return new ParameterException(
                 command,
-                "name a command of '" + command.getCommandSpec().qualifiedName() + "': "
+                "specify a subcommand of '" + command.getCommandSpec().qualifiedName() + "': "
                         + String.join(", ", command.getSubcommands().keySet()));
     }
 }

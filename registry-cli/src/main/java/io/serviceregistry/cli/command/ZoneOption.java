@@ -9,10 +9,13 @@ final class ZoneOption {
             names = "--zone",
             required = true,
             paramLabel = "ZONE",
-            description = "Those of this zone, while it has enough healthy ones; else those of all zones.")
+            description = "Preferred zone. Falls back to all zones if it has too few healthy instances.")
     private String zone = "";
 
-    @Option(names = "--min-in-zone", paramLabel = "N", description = "How many are enough; default: 1.")
+    @Option(
+            names = "--min-in-zone",
+            paramLabel = "N",
+            description = "Minimum number of healthy instances that the preferred zone must have. Default: 1.")
     private int minInZone = 1;
 
     /** Returns the query with the zone preference applied. */

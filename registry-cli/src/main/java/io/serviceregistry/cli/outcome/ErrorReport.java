@@ -132,10 +132,10 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
     private static String withHint(RegistryException refused) {
         String line = oneLine(refused);
         if (refused.reason() == ErrorReason.UNAUTHENTICATED) {
-            return line + "; --token-file, REGISTRY_TOKEN_FILE or REGISTRY_TOKEN gives the token";
+            return line + "; provide a token with --token-file, REGISTRY_TOKEN_FILE or REGISTRY_TOKEN";
         }
         if (line.contains("requires TLS")) {
-            return line + "; --ca or REGISTRY_CA names the file of the CA";
+            return line + "; provide the CA file with --ca or REGISTRY_CA";
         }
         return line.contains("no answer within ") ? line + "; --timeout sets how long to wait" : line;
     }

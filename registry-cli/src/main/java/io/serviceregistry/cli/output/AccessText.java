@@ -106,17 +106,21 @@ public final class AccessText {
                     each.allowedAsAnonymous() ? "allowed as anonymous" : "refused");
         }
         List<String> lines = new ArrayList<>(missing.isEmpty() ? List.of() : table.lines(style));
-        report.unanswered().forEach((node, why) -> lines.add(node + " did not answer: " + Printable.of(why)));
-        report.incomplete().forEach(node -> lines.add(node + " had more such callers than it keeps."));
+        report.unanswered().forEach((node, why) -> lines.add(node + " did not respond: " + Printable.of(why)));
+        report.incomplete()
+                .forEach(node -> lines.add(node + " saw more callers with missing permissions than it can record."));
         if (report.older() > 0) {
             lines.add("Not counted: " + report.older() + " older; --within 1d shows them.");
         }
         if (report.isSafeToClose()) {
-            lines.add(style.paint(Tone.GOOD, "Nobody would be refused") + ", by the calls of the last "
+            lines.add(style.paint(Tone.GOOD, "No caller would be rejected") + ", based on the calls of the last "
                     + HumanDuration.format(report.within()) + '.');
         } else {
             lines.add(style.paint(
-                    Tone.BAD, report.refusesSomebody() ? "Somebody would be refused." : "Not all callers are known."));
+                    Tone.BAD,
+                    report.refusesSomebody()
+                            ? "Some callers would be rejected."
+                            : "The list of callers may be incomplete."));
         }
         return lines;
     }

@@ -28,13 +28,13 @@ public final class CertsText {
     public static List<String> howToUse(CertsFolder folder, NodeCertificate example) {
         String id = example.names().nodeId();
         return List.of(
-                "Give each node its folder, and name the files in its configuration:",
+                "Copy each node's directory to that node, and add the files to its configuration:",
                 "  tls:",
                 "    mode: required",
                 "    cert: " + folder.certificateOf(id).toAbsolutePath(),
                 "    key: " + folder.keyOf(id).toAbsolutePath(),
                 "    ca: " + folder.rootsOf(id).toAbsolutePath(),
-                "Clients need " + folder.roots() + ". Keep " + folder.caKey() + " to yourself.");
+                "Clients need " + folder.roots() + ". Keep " + folder.caKey() + " secret.");
     }
 
     /** Returns a table with one row per client certificate. */

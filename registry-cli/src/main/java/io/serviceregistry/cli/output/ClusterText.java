@@ -41,7 +41,7 @@ public final class ClusterText {
         for (MemberReport member : report.members()) {
             Restarts restarts = member.seat().restarts();
             if (restarts != null && (restarts.count() > 0 || restarts.gaveUp())) {
-                lines.add(member.id() + " was started again " + restarts.count()
+                lines.add(member.id() + " was restarted " + restarts.count()
                         + (restarts.count() == 1 ? " time" : " times") + " by its supervisor"
                         + (restarts.gaveUp() ? ", which has given up" : "") + "; last exit code "
                         + restarts.lastExitCode() + '.');
@@ -78,13 +78,13 @@ public final class ClusterText {
     /** Returns a one-line summary of the cluster's health. */
     public static String verdict(ClusterReport report, Style style) {
         if (report.isAllWell()) {
-            return style.paint(Tone.GOOD, "Healthy") + ": " + report.leader().orElseThrow()
-                    + " leads, all digests agree.";
+            return style.paint(Tone.GOOD, "Healthy") + ": the leader is "
+                    + report.leader().orElseThrow() + ", all digests match.";
         }
         Tone tone = report.agreement() == Agreement.DIFFER || report.leader().isEmpty() ? Tone.BAD : Tone.ATTENTION;
         String leader = report.leader()
-                .map(id -> id + " leads; ")
-                .orElse(report.members().stream().anyMatch(MemberReport::refuses) ? "" : "nobody leads; ");
-        return style.paint(tone, "Not well") + ": " + leader + report.complaint() + ".";
+                .map(id -> "the leader is " + id + "; ")
+                .orElse(report.members().stream().anyMatch(MemberReport::refuses) ? "" : "no leader; ");
+        return style.paint(tone, "Unhealthy") + ": " + leader + report.complaint() + ".";
     }
 }

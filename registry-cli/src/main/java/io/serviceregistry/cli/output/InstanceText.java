@@ -93,7 +93,7 @@ public final class InstanceText {
         if (lease.ttl() == null) {
             return "none: stays until it is deregistered";
         }
-        String lapses = "lapses after " + HumanDuration.format(lease.ttl()) + " without a renewal";
+        String lapses = "expires after " + HumanDuration.format(lease.ttl()) + " without a renewal";
         return lapses
                 + (lease.removeAfter() == null
                         ? ", is never removed"
@@ -103,7 +103,9 @@ public final class InstanceText {
     /** Returns the cause of the effective status. In order of precedence: lease expiry, override, health checks, reported status. */
     private static String why(Instance instance) {
         if (instance.status() == EffectiveStatus.LAPSED) {
-            return instance.held() ? ", held: answered as if healthy" : ", its holder is silent";
+            return instance.held()
+                    ? ", held by self-preservation: returned as if healthy"
+                    : ", the lease was not renewed";
         }
         if (instance.status().name().equals(instance.spec().status().name())) {
             return "";

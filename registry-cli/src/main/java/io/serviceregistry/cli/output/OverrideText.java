@@ -32,7 +32,7 @@ public final class OverrideText {
                 + (request.expiresAfter() == null ? "" : " for " + HumanDuration.format(request.expiresAfter()))
                 + ", revision " + answer.header().revision();
         return answer.registered().orElse(1) == 0
-                ? done + "\nNobody is registered there now: the override holds for whoever registers there later."
+                ? done + "\nNo instance matches yet: the override applies to instances that register later."
                 : done;
     }
 
@@ -49,7 +49,7 @@ public final class OverrideText {
             text.append(" (").append(override.owner()).append(')');
         }
         if (override.expiresAtMillis() != 0) {
-            text.append(", ends at registry time ").append(override.expiresAtMillis());
+            text.append(", expires at registry time ").append(override.expiresAtMillis());
         }
         return text.toString();
     }

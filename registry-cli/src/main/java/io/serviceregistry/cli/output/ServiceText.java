@@ -32,7 +32,8 @@ public final class ServiceText {
             line.append("; SPILLED OVER: too few healthy instances in the zone, so all zones are listed");
         }
         if (found.held()) {
-            line.append("; HELD: lapsed instances are answered as if healthy, see 'registryctl hold release'");
+            line.append("; HELD: self-preservation returns expired instances as if healthy, see 'registryctl hold"
+                    + " release'");
         }
         return line.toString();
     }
@@ -46,14 +47,14 @@ public final class ServiceText {
     public static String whyEmpty(ServiceInstances found) {
         EmptyReason reason = found.emptyReason();
         if (reason == null) {
-            return "No more instances of " + found.service() + " than those of the pages before.";
+            return "No more instances of " + found.service() + " after the previous page.";
         }
         String why = switch (reason) {
             case NO_SUCH_SERVICE -> "no instance is registered under that name";
-            case ALL_LAPSED -> "every instance's lease has lapsed";
-            case ALL_DRAINING -> "every living instance is draining or out of service";
+            case ALL_LAPSED -> "every instance's lease has expired";
+            case ALL_DRAINING -> "every live instance is draining or out of service";
             case FILTERED_OUT -> "there are instances, but none passes the filter; see --all";
-            case UNRECOGNIZED -> "the registry gives a reason that this program is too old to know";
+            case UNRECOGNIZED -> "the registry returned a reason that this version of registryctl does not recognize";
         };
         return "No instances of " + found.service() + ": " + why + ".";
     }

@@ -45,7 +45,8 @@ public final class TlsText {
         }
         String open = ids(nodes, TlsStatus::plaintextBeyondLoopback);
         if (!open.isEmpty()) {
-            lines.add(warning + "plaintext is taken beyond loopback by " + open + "; see docs/security.md.");
+            lines.add(warning + "plaintext connections are accepted on non-loopback addresses by " + open
+                    + "; see docs/security.md.");
         }
         return lines;
     }

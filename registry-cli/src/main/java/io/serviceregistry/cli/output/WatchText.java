@@ -24,7 +24,7 @@ public final class WatchText {
         watched.all().forEach(instance -> lines.add(line("is", instance, style)));
         int count = watched.instances().size();
         lines.add("-- " + count + (count == 1 ? " instance" : " instances") + " at revision " + watched.revision()
-                + "; following");
+                + "; watching for changes");
         return lines;
     }
 

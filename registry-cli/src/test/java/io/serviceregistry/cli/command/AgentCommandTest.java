@@ -16,12 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AgentCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        --validate --config ~/good.yaml | 0 | instances: 1, mistakes: 0
+        --validate --config ~/good.yaml | 0 | instances: 1, errors: 0
         --validate --config ~ | 2 | bad.yaml:2: the key id is missing
         --validate --config ~ -o json | 2 | {"instances":1,"mistakes":["
         --config ~/absent | 2 | no such file or folder
         --validate | 2 | needs --config
-        --drain 1s | 2 | name --config
+        --drain 1s | 2 | specify --config
         --api-port 0 --state-file ~/absent/state | 2 | a writable folder
         --api-port 70000 | 2 | 0 to 65535
         --api-port 0 --api-token-file ~/bad.yaml | 2 | one word

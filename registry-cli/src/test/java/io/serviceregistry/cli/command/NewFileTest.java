@@ -49,7 +49,7 @@ class NewFileTest {
         Path file = Files.writeString(directory.resolve("backup"), "of yesterday");
         assertThatThrownBy(() -> NewFile.at(file, false))
                 .isInstanceOf(CliException.class)
-                .hasMessageContaining("is there already; --force replaces it");
+                .hasMessageContaining("already exists; use --force to overwrite it");
     }
 
     @Test

@@ -158,7 +158,7 @@ class RegistryCtlTest {
                 assertThat(run(line.split(" "))).as(line).isEqualTo(2);
                 assertThat(terminal.err())
                         .as(line)
-                        .contains("name one of SERVICE ID, --service SERVICE and --zone ZONE");
+                        .contains("specify exactly one of SERVICE ID, --service SERVICE and --zone ZONE");
             }
         }
 
@@ -171,26 +171,26 @@ class RegistryCtlTest {
         @Test
         void includeNoCommandAtAllAndAreToldWhichThereAre() {
             assertThat(run()).isEqualTo(2);
-            assertThat(terminal.err()).contains("name a command of 'registryctl': cluster, register, renew,");
+            assertThat(terminal.err()).contains("specify a subcommand of 'registryctl': cluster, register, renew,");
             assertThat(run("members")).isEqualTo(2);
             assertThat(terminal.err())
-                    .contains("name a command of 'registryctl members': list, add, replace, remove (see");
+                    .contains("specify a subcommand of 'registryctl members': list, add, replace, remove (see");
         }
 
         @Test
         void areToldWhatWasMeant() {
             assertThat(run("discovr", "payments")).isEqualTo(2);
-            assertThat(terminal.err()).contains("there is no command 'discovr'; did you mean discover?");
+            assertThat(terminal.err()).contains("unknown command 'discovr'; did you mean discover?");
             assertThat(run("cluster", "statsu")).isEqualTo(2);
             assertThat(terminal.err())
-                    .contains("there is no command 'statsu'; did you mean ")
+                    .contains("unknown command 'statsu'; did you mean ")
                     .contains("status");
             assertThat(run("discover", "payments", "--zoen", "a")).isEqualTo(2);
-            assertThat(terminal.err()).contains("there is no option '--zoen'; did you mean --zone");
+            assertThat(terminal.err()).contains("unknown option '--zoen'; did you mean --zone");
             assertThat(run("help", "discovr")).isEqualTo(2);
-            assertThat(terminal.err()).contains("there is no command 'discovr'");
+            assertThat(terminal.err()).contains("unknown command 'discovr'");
             assertThat(run("deregister", "payments", "p1", "p2")).isEqualTo(2);
-            assertThat(terminal.err()).contains("'p2' is one argument too many");
+            assertThat(terminal.err()).contains("unexpected argument 'p2'");
         }
 
         @Test

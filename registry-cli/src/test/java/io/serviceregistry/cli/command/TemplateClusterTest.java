@@ -62,7 +62,7 @@ class TemplateClusterTest {
                 registry.close();
                 await().atMost(PATIENCE)
                         .untilAsserted(
-                                () -> assertThat(template.printed().err()).contains("asking another node"));
+                                () -> assertThat(template.printed().err()).contains("trying another node"));
             }
         }
         assertThat(folder.resolve("out")).hasContent("p1\np2");

@@ -30,7 +30,7 @@ class TlsCommandsTest {
     void anAddedAndRenewedNodeIsTrustedByTheOptionOrElseTheVariable() throws Exception {
         String dir = folder.toString();
         run("certs", "init", dir, "--cluster", "prod", "n1=host1");
-        assertThat(run("certs", "add", dir, "n1=other")).contains("--force replaces it");
+        assertThat(run("certs", "add", dir, "n1=other")).contains("use --force to overwrite it");
         run("certs", "add", dir, "n2=host2", "--host", "localhost");
         assertThat(run("certs", "renew", dir)).containsPattern("n2 +prod .* host2, localhost");
 
@@ -60,7 +60,9 @@ class TlsCommandsTest {
     @Test
     void statusWarnsOfACertificateThatEndsAndOfPlaintextBeyondLoopback() {
         assertThat(status(TlsMode.TLS_MODE_ACCEPT, 13, true))
-                .contains("less than 14 days left: n1", "plaintext is taken beyond loopback by n1");
+                .contains(
+                        "less than 14 days left: n1",
+                        "plaintext connections are accepted on non-loopback addresses by n1");
     }
 
     private String status(TlsMode mode, int daysLeft, boolean beyondLoopback) {

@@ -21,8 +21,8 @@ class WatchConditionTest {
     void aLostMajorityIsToldOnceForAsLongAsItLasts() {
         assertThat(condition.line(following("n1"))).isEmpty();
         assertThat(condition.line(lost(ErrorReason.NO_QUORUM, "n1 hears of no majority")))
-                .contains("n1 hears of no majority; asking another node");
-        assertThat(condition.line(following("n2"))).contains("going on at n2");
+                .contains("n1 hears of no majority; trying another node");
+        assertThat(condition.line(following("n2"))).contains("watch resumed on n2");
         for (int i = 0; i < 20; i++) {
             clock.pause(Duration.ofSeconds(10));
             assertThat(condition.line(lost(ErrorReason.NO_QUORUM, "n2 hears of no majority")))
@@ -39,7 +39,7 @@ class WatchConditionTest {
         condition.line(following("n1"));
         condition.line(lost(ErrorReason.NO_QUORUM, "n1 hears of no majority"));
         assertThat(condition.line(lost(ErrorReason.UNREACHABLE, "n2 is down")))
-                .contains("n2 is down; asking another node");
+                .contains("n2 is down; trying another node");
     }
 
     @Test

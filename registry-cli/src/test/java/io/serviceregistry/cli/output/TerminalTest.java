@@ -20,7 +20,7 @@ class TerminalTest {
         assertThat(Terminal.ofProcess(true, false, Map.of("TERM", "dumb")).style())
                 .isEqualTo(Style.PLAIN);
         assertThat(Terminal.ofProcess(true, false, Map.of("NO_COLOR", "")).style())
-                .as("no-color.org: an empty value asks for nothing")
+                .as("no-color.org: an empty value is ignored")
                 .isEqualTo(Style.COLOURED);
     }
 }

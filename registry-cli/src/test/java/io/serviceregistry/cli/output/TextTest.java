@@ -42,14 +42,14 @@ class TextTest {
                         "instance      default/payments/p1",
                         "status        DRAINING, by override",
                         "reported      UP",
-                        "override      DRAINING: disk swap (ana), ends at registry time 180000",
+                        "override      DRAINING: disk swap (ana), expires at registry time 180000",
                         "check         disk PASSING: 41% free",
                         "endpoint      http=http://127.0.0.1:8001",
-                        "ttl           lapses after 5m without a renewal, is removed 1m later",
+                        "ttl           expires after 5m without a renewal, is removed 1m later",
                         "remaining     4.3s",
                         "modified      at revision 9: OVERRIDDEN");
         assertThat(InstanceText.details(Fixtures.lapsedInstance("p2"), 0, Style.PLAIN))
-                .contains("status        LAPSED, its holder is silent");
+                .contains("status        LAPSED, the lease was not renewed");
     }
 
     @Test
@@ -72,7 +72,7 @@ class TextTest {
                 new OverrideRequest(OverrideScope.service("default", "paymets"), EffectiveStatus.DOWN, "", "", null);
         assertThat(OverrideText.set(request, new OverrideAnswer(Fixtures.header(), OptionalLong.of(0))))
                 .isEqualTo("Override of service default/paymets: DOWN, revision 9\n"
-                        + "Nobody is registered there now: the override holds for whoever registers there later.");
+                        + "No instance matches yet: the override applies to instances that register later.");
         for (OptionalLong registered : List.of(OptionalLong.of(3), OptionalLong.empty())) {
             assertThat(OverrideText.set(request, new OverrideAnswer(Fixtures.header(), registered)))
                     .isEqualTo("Override of service default/paymets: DOWN, revision 9");
@@ -112,7 +112,7 @@ class TextTest {
     void anEmptyListExplainsItself() {
         ServiceInstances none = Fixtures.found(List.of(), EmptyReason.ALL_LAPSED, 3);
         assertThat(ServiceText.whyEmpty(none))
-                .isEqualTo("No instances of payments: every instance's lease has lapsed.");
+                .isEqualTo("No instances of payments: every instance's lease has expired.");
         assertThat(ServiceText.footer(none)).isEqualTo("revision 9, 0 of 3 instances, from n2");
     }
 
@@ -123,7 +123,6 @@ class TextTest {
                 .isEqualTo("revision 9, 1 of 7 instances (3 more match), from n2; SPILLED OVER: too few healthy"
                         + " instances in the zone, so all zones are listed");
         ServiceInstances last = Fixtures.page(List.of(), 7, 1, false, "");
-        assertThat(ServiceText.whyEmpty(last))
-                .isEqualTo("No more instances of payments than those of the pages before.");
+        assertThat(ServiceText.whyEmpty(last)).isEqualTo("No more instances of payments after the previous page.");
     }
 }
