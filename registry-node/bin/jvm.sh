@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The JVM defaults of the node and of registryctl, for a checkout, the packages and the images. Sourced by their launchers and by
-# class-archive; docs/jvm.md explains the settings. It runs at every start, so it starts no JVM and few other processes.
+# class-archive; docs/operations/jvm.md explains the settings. It runs at every start, so it starts no JVM and few other processes.
 
 jvm_bin=${BASH_SOURCE[0]%/*}
 flags=()

@@ -1,5 +1,5 @@
 # The HTTP routes that are not generated from the protobuf schema. This file is merged into /openapi.json.
-# See docs/http.md for examples.
+# See docs/guides/http.md for examples.
 paths:
   /livez:
     get:

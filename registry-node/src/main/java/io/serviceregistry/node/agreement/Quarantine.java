@@ -63,7 +63,7 @@ public final class Quarantine {
                     wrong -> LOG.error(
                             "This node's state differs from that of the others at log index {}: digest {}, {}."
                                     + " It rejects client requests until a consistency check passes; see"
-                                    + " docs/runbooks.md#a-nodes-state-differs",
+                                    + " docs/operations/runbooks.md#a-nodes-state-differs",
                             wrong.logIndex(),
                             wrong.digestText(),
                             wrong.majorityDigest() == null

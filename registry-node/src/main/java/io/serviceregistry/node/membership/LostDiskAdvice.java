@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /** Suggests the command that an operator must run for a node that is waiting with an empty data directory. Has no side effects. */
 public final class LostDiskAdvice {
     private static final String SALVAGE = "do not delete the remaining data directories; run registry-node --config"
-            + " NODE.yaml --salvage FILE on a stopped survivor, as in docs/runbooks.md#a-majority-is-lost";
+            + " NODE.yaml --salvage FILE on a stopped survivor, as in docs/operations/runbooks.md#a-majority-is-lost";
 
     private LostDiskAdvice() {}
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.metrics;
 
-/** The name, type and help text of every metric of a node. {@code docs/metrics.md} documents them. */
+/** The name, type and help text of every metric of a node. {@code docs/reference/metrics.md} documents them. */
 public enum Metric {
     VERSION("registry.node.version", Kind.GAUGE, "Always 1; the label is the version of this node"),
     READY("registry.node.ready", Kind.GAUGE, "1 if the node has caught up and has a leader, 0 otherwise"),

@@ -34,7 +34,7 @@ final class ExpiryWarning {
         }
         lastWarning = warning;
         LOG.warn(
-                "The {} {} ({}) {} at {}; see \"Renew\" in docs/security.md",
+                "The {} {} ({}) {} at {}; see \"Renew\" in docs/operations/security.md",
                 certificate.getBasicConstraints() < 0 ? "certificate" : "CA certificate",
                 Quoted.of(certificate.getSubjectX500Principal().getName()),
                 Quoted.message(expiry.file().toString()),

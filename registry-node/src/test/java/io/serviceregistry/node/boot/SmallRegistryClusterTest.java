@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests the simple HTTP API examples of {@code docs/http.md} on three nodes: a write to one node is immediately visible on another. */
+/** Tests the simple HTTP API examples of {@code docs/guides/http.md} on three nodes: a write to one node is immediately visible on another. */
 class SmallRegistryClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -17,6 +17,6 @@ class BomTest {
         assertThat(Deployment.text("registry-bom/pom.xml"))
                 .containsIgnoringWhitespaces(
                         "<artifactId>protobuf-java</artifactId><version>" + version.group(1) + "</version>");
-        assertThat(Deployment.text("docs/spring.md")).contains("`protobuf-java` " + version.group(1));
+        assertThat(Deployment.text("docs/guides/spring.md")).contains("`protobuf-java` " + version.group(1));
     }
 }

@@ -17,7 +17,7 @@ class FailuresTest {
 
     @Test
     void everyReasonIsInTheDocumentationWithItsCode() throws IOException {
-        List<String> page = Files.readAllLines(Path.of("../docs/errors.md"));
+        List<String> page = Files.readAllLines(Path.of("../docs/reference/errors.md"));
         assertThat(SENT)
                 .allSatisfy(reason -> assertThat(page)
                         .as(Failures.name(reason))

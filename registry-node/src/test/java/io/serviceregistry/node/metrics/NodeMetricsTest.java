@@ -22,7 +22,7 @@ class NodeMetricsTest {
 
     @Test
     void everyMetricIsInTheDocumentation() throws IOException {
-        List<String> page = Files.readAllLines(Path.of("../docs/metrics.md"));
+        List<String> page = Files.readAllLines(Path.of("../docs/reference/metrics.md"));
         assertThat(Metric.values())
                 .allSatisfy(metric -> assertThat(page)
                         .as(metric.exposedName())

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bugs that can be injected to show that the simulation detects them. Each overrides some of the {@link SimParts} and lists guarantees from
- * docs/guarantees.md, one of which must then be violated. Constants that list none are controls.
+ * docs/concepts/guarantees.md, one of which must then be violated. Constants that list none are controls.
  */
 enum SimBug implements SimParts {
     NONE("none"),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A watcher that applies each watch message to its own state and verifies it against the true history. Failures name the violated guarantee
- * from docs/guarantees.md. It accepts only as many messages as it has been granted.
+ * from docs/concepts/guarantees.md. It accepts only as many messages as it has been granted.
  */
 final class CheckedReader implements WatchOutlet {
     static final long NOTHING = -1;

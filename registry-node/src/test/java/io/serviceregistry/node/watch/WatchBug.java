@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 
 /**
  * Bugs that can be injected around a watch hub, to show that {@link CheckedReader} detects them. Each lists guarantees from
- * docs/guarantees.md, one of which must then be violated.
+ * docs/concepts/guarantees.md, one of which must then be violated.
  */
 enum WatchBug {
     NONE("none"),
