@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code registry-bench check}: judges a stored history. */
+/** The {@code registry-bench check} command, which runs all checkers on a recorded history. */
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
@@ -29,13 +29,13 @@ import picocli.CommandLine.Parameters;
             "2:wrong usage, or nothing to read"
         })
 public final class CheckCommand implements Callable<Integer> {
-    /** How a history's file is named. */
+    /** The file name suffix of a recorded history. */
     public static final String HISTORY = ".history";
 
-    /** How the files of exported logs are named. */
+    /** The file name suffix of an exported Raft log. */
     public static final String ENTRIES = ".entries";
 
-    /** The name of the optional file with the entries that were committed during a run. */
+    /** The name of the optional file that archives the log entries committed during a run. */
     public static final String ARCHIVE = "committed.archive";
 
     private static final int SHOWN = 20;
@@ -56,7 +56,7 @@ public final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    /** Judges a history, with the logs that are in its directory. */
+    /** Checks a history file alone, or a directory that holds one history and the exported Raft logs of the nodes. */
     public static HistoryCheck.Result check(Path place) throws IOException {
         if (!Files.isDirectory(place)) {
             return HistoryCheck.of(StoredHistory.read(place), List.of());

@@ -7,18 +7,15 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Whether nodes that have applied the log equally far have the same state, from what their statuses say over time.
- * Thread-safe.
- */
+/** Checks that nodes report the same state digest at the same applied log index. Thread-safe. */
 public final class DigestChecker {
-    private static final int MAX_INDEXES = 20_000; // a node further behind than this is not compared
+    private static final int MAX_INDEXES = 20_000; // a node that lags by more is not compared
 
     private final SortedMap<Long, Map<String, String>> digests = new TreeMap<>();
     private final List<Violation> violations = new ArrayList<>();
     private long compared;
 
-    /** Takes note of a node's digest at a log index. */
+    /** Records a node's state digest at a log index, and compares it with the digests already recorded for that index. */
     public synchronized void add(String node, long logIndex, String digest) {
         Map<String, String> here = digests.computeIfAbsent(logIndex, index -> new HashMap<>());
         here.forEach((other, otherDigest) -> {
@@ -38,24 +35,24 @@ public final class DigestChecker {
         }
     }
 
-    /** True when a node has told its digest at this log index. */
+    /** Returns true if any node has reported a state digest at this log index. */
     public synchronized boolean knows(long logIndex) {
         return digests.containsKey(logIndex);
     }
 
-    /** True when so many nodes have told their digest at one log index, at this one or later. */
+    /** Returns true if {@code nodes} nodes have reported the same state digest at one log index, at or after {@code logIndex}. */
     public synchronized boolean agreedSince(long logIndex, int nodes) {
         return digests.tailMap(logIndex).values().stream()
                 .anyMatch(here -> here.size() == nodes
                         && here.values().stream().distinct().count() == 1);
     }
 
-    /** How many pairs of digests were compared. */
+    /** Returns the number of digest pairs compared so far. */
     public synchronized long compared() {
         return compared;
     }
 
-    /** What was found so far. */
+    /** Returns the digest mismatches found so far. */
     public synchronized List<Violation> violations() {
         return List.copyOf(violations);
     }

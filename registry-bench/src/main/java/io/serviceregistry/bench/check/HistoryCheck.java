@@ -18,9 +18,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** All judges on one history and the logs of its nodes. */
+/** Runs all checkers on a recorded history and on the Raft logs of the nodes. */
 public final class HistoryCheck {
-    /** Of one part of a history; beyond it the search is given up, and says so. Some two seconds. */
+    /**
+     * Maximum number of linearizability search steps per history partition (about 2 s). Beyond it, the partition is reported as undecided.
+     */
     static final long MAX_TRIES = 300_000;
 
     private final Map<String, String> counts = new LinkedHashMap<>();
@@ -30,22 +32,22 @@ public final class HistoryCheck {
     private HistoryCheck() {}
 
     /**
-     * What came out.
+     * The combined result of the checkers.
      *
-     * @param counts what was judged, for people, in the order to show it
-     * @param undecided parts of which nothing can be said
+     * @param counts human-readable statistics, in display order
+     * @param undecided descriptions of the checks that were inconclusive
      */
     public record Result(Map<String, String> counts, List<Violation> violations, List<String> undecided) {
-        /** True when everything was judged and nothing is wrong. */
+        /** Returns true if there is no violation and no check was inconclusive. */
         public boolean isClean() {
             return violations.isEmpty() && undecided.isEmpty();
         }
     }
 
     /**
-     * Judges.
+     * Checks a history.
      *
-     * @param logs of the nodes; with none, only what can be told without them
+     * @param logs the exported Raft logs of the nodes; if empty, only the checks that need no log are run
      */
     public static Result of(StoredHistory history, List<ExportedLog> logs) throws IOException {
         return of(history, logs, List.of());
@@ -89,14 +91,17 @@ public final class HistoryCheck {
         return counts.toString().replaceAll("[{}]", "");
     }
 
-    /** What the search for an order finds by itself. */
+    /** Runs only the linearizability search, and returns its violations. */
     static List<Violation> search(List<Op> operations) {
         HistoryCheck check = new HistoryCheck();
         check.searchFor(operations);
         return check.violations;
     }
 
-    /** Without the reads of nobody in particular: an order of all is one of the others, and of these there are hundreds at once. */
+    /**
+     * Searches for a linearization of each history partition. Reads without a client id are omitted, because hundreds of them are
+     * concurrent. Omitting reads cannot cause a false violation.
+     */
     private void searchFor(List<Op> all) {
         List<Op> operations = all.stream()
                 .filter(op -> op.record().getClient() != HistoryWriter.NOBODY)

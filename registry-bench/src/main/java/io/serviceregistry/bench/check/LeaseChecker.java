@@ -25,23 +25,24 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Whether leases lapsed when they should, and only then: in registry time by the log, in real time by what clients did and heard.
+ * Checks that leases expire neither early nor late: in registry time according to the Raft log, and in real time according to the client
+ * history.
  *
- * <p>Lapses are taken from the model, whose are those of the nodes as long as {@link WitnessChecker} finds every read as the model
- * has it; when a lease was renewed last, and the grace, is followed here once more, apart from it. One use, one thread.
+ * <p>Expiries are taken from the model, which matches the nodes as long as {@link WitnessChecker} finds no wrong read. The last renewal of
+ * each lease and the grace period are tracked here independently of the model. Single-use and not thread-safe.
  */
 public final class LeaseChecker implements MergedLog.Visitor {
     /**
-     * The most registry time by which a lapse may come late under one leader: the second after which it proposes again what did not
-     * come about, the second in which a new one comes to know what is due, and a half for its rounds.
+     * Maximum delay of a lease expiry under one leader, in registry time: 1 s until the leader repeats a lost proposal, 1 s for a new
+     * leader to find the due leases, and 0.5 s for replication rounds.
      */
     public static final long MAX_LATENESS_MILLIS = 2_500;
 
-    /** What each leader that begins in between adds: it has to come to know what is due. */
+    /** Additional expiry delay allowed per leader change, because a new leader must first find the due leases. */
     private static final long PER_LEADER_MILLIS = 1_000;
 
     private static final int MAX_VIOLATIONS = 100;
-    private static final long STEP_MILLIS = 2; // registry time is told in whole milliseconds, at both ends
+    private static final long STEP_MILLIS = 2; // registry time is rounded to milliseconds at both ends
 
     private static final class Life {
         private final String name;
@@ -55,7 +56,7 @@ public final class LeaseChecker implements MergedLog.Visitor {
         }
     }
 
-    /** A lapse, to be held against real time at the end. */
+    /** A lease expiry found in the log, which is checked against real time after the replay. */
     private record Lapse(long leaseId, String name, long ttlMillis, Place place) {}
 
     private final List<Op> operations;
@@ -69,7 +70,7 @@ public final class LeaseChecker implements MergedLog.Visitor {
     private long renewals;
     private int granted;
 
-    /** A checker of leases that these operations, among others, kept. */
+    /** Creates a checker for the leases of a history, and checks lease fencing immediately. */
     public LeaseChecker(List<Op> operations) {
         this.operations = operations;
         checkFencing();
@@ -79,7 +80,7 @@ public final class LeaseChecker implements MergedLog.Visitor {
     public void begin(Model model) {
         graceMillis = model.graceMillis();
         graceUntilMillis = model.graceUntilMillis();
-        // Of what a snapshot tells, only the deadline is known: it says when the last renewal was.
+        // A snapshot stores only the deadline of a lease, so the time of the last renewal is derived from it.
         for (LeaseRecord lease : model.leases()) {
             if (lease.hasDeadlineMillis()) {
                 lives.put(
@@ -178,7 +179,7 @@ public final class LeaseChecker implements MergedLog.Visitor {
         return MAX_LATENESS_MILLIS + leaders * PER_LEADER_MILLIS;
     }
 
-    /** What was broken; after the replay that led to this model. */
+    /** Runs the final checks on the model that the replay produced, and returns all violations. */
     public List<Violation> end(Model model) {
         for (LeaseRecord lease : model.leases()) {
             boolean lapsed = model.find(InstanceName.of(lease.getKey()))
@@ -197,7 +198,7 @@ public final class LeaseChecker implements MergedLog.Visitor {
         return violations;
     }
 
-    /** Nobody may have seen a lapse before a TTL had passed since the call of the last renewal before it. */
+    /** Checks that no client observed a lease expiry less than one TTL of real time after the last preceding renewal was sent. */
     private void checkRealTime() {
         NavigableMap<Place, Long> seen = firstSeen();
         Map<Long, NavigableMap<Place, Long>> renewed = new HashMap<>();
@@ -230,7 +231,7 @@ public final class LeaseChecker implements MergedLog.Visitor {
         }
     }
 
-    /** For each place that an answer named, the first moment at which an answer named it or a later one. */
+    /** Maps each log position in a response to the earliest time at which a client received that position or a later one. */
     private NavigableMap<Place, Long> firstSeen() {
         NavigableMap<Place, Long> returns = new TreeMap<>();
         operations.stream()
@@ -251,7 +252,10 @@ public final class LeaseChecker implements MergedLog.Visitor {
 
     private record Grant(long returnNanos, long leaseId) {}
 
-    /** Lease ids grow in real time, and after an answered registration no older lease of its instance is good for anything. */
+    /**
+     * Checks lease fencing: lease ids increase in real time, and once a registration is acknowledged, no older lease of that instance is
+     * accepted.
+     */
     private void checkFencing() {
         Map<Long, InstanceName> holders = new HashMap<>();
         Map<InstanceName, List<Grant>> grants = new HashMap<>();
@@ -312,17 +316,17 @@ public final class LeaseChecker implements MergedLog.Visitor {
         };
     }
 
-    /** How many leases were granted in the log. */
+    /** Returns the number of leases granted in the log. */
     public int granted() {
         return granted;
     }
 
-    /** How many renewals are in the log. */
+    /** Returns the number of lease renewals in the log. */
     public long renewals() {
         return renewals;
     }
 
-    /** By how many milliseconds of registry time lapses came late, ascending. */
+    /** Returns the delay of each lease expiry in milliseconds of registry time, in ascending order. */
     public List<Long> lateness() {
         return lateness.stream().sorted().toList();
     }

@@ -5,20 +5,20 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a holder did for one lease, and what it heard. Thread-safe; times are of the harness' monotonic clock.
+ * Checks from the client's side that one lease does not expire early. Thread-safe; times are from the monotonic clock of the test harness.
  *
- * <p>The promise is to a holder of whose renewals one reaches a healthy node within every TTL, answered well or not. So a
- * try counts when a healthy node answered it, were it with a failure: one that was only sent may have waited in front of a
- * node that had no time to take it in, or died with one.
+ * <p>A lease must not expire if at least one renewal reaches a healthy node within every TTL, whether or not it succeeds. An attempt
+ * therefore counts only if a healthy node responded to it, even with an error. An attempt that was merely sent may have been queued in
+ * front of an overloaded node, or lost in a crash.
  *
- * <p>The answer that tells of a lapse can get lost in a fault. Such a lapse shows in the count that the registry keeps with the lease,
- * and is judged by the same rule: by the holder's tries since the count before.
+ * <p>A fault can drop the response that reports an expiry. Such an expiry shows up in the instance's expiry counter, and is checked by the
+ * same rule against the attempts since the counter was last read.
  */
 public final class LeaseLife {
-    /** Between the arrival of a renewal at a node and its place in the log, on a busy machine. */
+    /** Time allowed between the arrival of a renewal at a node and its append to the log, on a busy machine. */
     static final long MARGIN_NANOS = 300_000_000;
 
-    /** A renewal that arrived between these moments. */
+    /** A renewal attempt that reached a node at some point between its call and its response. */
     private record Try(long callNanos, long answeredNanos) {}
 
     private final String key;
@@ -29,13 +29,13 @@ public final class LeaseLife {
     private long renewals;
     private long lapsesOwed;
     private long lapsesUnheard;
-    /** Since the last count. */
+    /** Whether the client has missed a renewal deadline since the expiry counter was last read. */
     private boolean wasLate;
 
     /**
-     * The life of a lease from its grant.
+     * Creates a checker for a newly granted lease.
      *
-     * @param grantedNanos not after the grant: when the registration was first sent
+     * @param grantedNanos the time at which the registration was first sent, a lower bound for the grant
      */
     public LeaseLife(String key, long ttlNanos, long grantedNanos) {
         this.key = key;
@@ -43,21 +43,24 @@ public final class LeaseLife {
         this.renewedNanos = grantedNanos;
     }
 
-    /** A renewal reached a node connected to a majority, as far as the harness knows: that node answered, whatever it said. */
+    /** Records that a renewal got a response of any kind from a node that, as far as the harness knows, is connected to a quorum. */
     public synchronized void reached(long callNanos, long answeredNanos) {
         if (callNanos > renewedNanos) {
             reached.add(new Try(callNanos, answeredNanos));
         }
     }
 
-    /** A renewal was answered: the lease ran on, be it only since a renewal whose answer was lost. */
+    /**
+     * Records a renewal that found the lease alive. The lease may still have expired and been recovered by a renewal whose response was
+     * lost.
+     */
     public synchronized void renewed(long callNanos, long answeredNanos) {
         renewals++;
         wasLate |= !keptTrying(answeredNanos);
         next(callNanos);
     }
 
-    /** A renewal was answered: the lease had lapsed before it, or was not even known any more. */
+    /** Records a renewal that found the lease expired or unknown. This is a violation if the client renewed in time. */
     public synchronized void lapsed(long callNanos, long answeredNanos, String how) {
         if (keptTrying(answeredNanos)) {
             violations.add(new Violation(
@@ -76,7 +79,7 @@ public final class LeaseLife {
         next(callNanos);
     }
 
-    /** A node said how often the lease has lapsed so far. */
+    /** Records the lease's total number of expiries as reported by a node, and checks those that no renewal response reported. */
     public synchronized void counted(long lapses, long answeredNanos) {
         boolean late = wasLate || !keptTrying(answeredNanos);
         wasLate = false;
@@ -97,7 +100,10 @@ public final class LeaseLife {
         return (nanos - renewedNanos) / 1_000_000;
     }
 
-    /** From its last renewal until this moment never a TTL without a renewal that arrived, whenever within its bounds. */
+    /**
+     * Returns true if a renewal reached a healthy node within every TTL between the last successful renewal and {@code untilNanos},
+     * assuming the worst-case arrival time of each attempt.
+     */
     private boolean keptTrying(long untilNanos) {
         long arrivedNanos = renewedNanos;
         for (Try each : reached.stream()
@@ -115,22 +121,22 @@ public final class LeaseLife {
         reached.removeIf(each -> each.callNanos() <= renewedNanos);
     }
 
-    /** How many renewals were answered. */
+    /** Returns the number of renewals that found the lease alive. */
     public synchronized long renewals() {
         return renewals;
     }
 
-    /** How many times it lapsed because its holder was late. */
+    /** Returns the number of expiries that are not violations, because the client renewed too late. */
     public synchronized long lapsesOwed() {
         return lapsesOwed;
     }
 
-    /** How many lapses, owed or not, only a count told of. */
+    /** Returns the number of expiries, excused or not, that only the expiry counter revealed. */
     public synchronized long lapsesUnheard() {
         return lapsesUnheard;
     }
 
-    /** The lapses that should not have been. */
+    /** Returns a violation for each early expiry of the lease. */
     public synchronized List<Violation> violations() {
         return List.copyOf(violations);
     }

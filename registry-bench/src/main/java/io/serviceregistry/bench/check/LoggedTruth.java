@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the log says beside its commands: what a watch of everything would be told, from the first revision that is kept, and what
- * digests the nodes compared. One use, one thread.
+ * Collects, during a log replay, the events that an unfiltered watch must receive, starting at the first retained revision. Also checks the
+ * state digests in the log's consistency check commands. Single-use and not thread-safe.
  */
 final class LoggedTruth implements MergedLog.Visitor {
     private final List<Violation> violations = new ArrayList<>();
@@ -50,7 +50,7 @@ final class LoggedTruth implements MergedLog.Visitor {
                 compare(entry.getIndex(), effect.command().getCompareStates().getReportsList());
             }
         }
-        revision = model.revision(); // rights take revisions too
+        revision = model.revision(); // permission changes also advance the revision
     }
 
     private static WatchEvent event(Change change, long revision) {
@@ -81,17 +81,17 @@ final class LoggedTruth implements MergedLog.Visitor {
         }
     }
 
-    /** For judges of watches. */
+    /** Returns the collected events, against which watches are checked. */
     WatchTruth watchTruth() {
         return truth;
     }
 
-    /** The last revision. */
+    /** Returns the last revision of the replayed log. */
     long revision() {
         return revision;
     }
 
-    /** How many times the nodes compared their states. */
+    /** Returns the number of state digest comparisons in the replayed log. */
     int comparisons() {
         return comparisons;
     }

@@ -15,32 +15,32 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The one log that the logs of all nodes make, and whether they do: where a majority has the same entry, every node has it, unless
- * its log ends in entries that were never committed. Immutable.
+ * The committed Raft log, reconstructed from the exported logs of all nodes. If a majority has an entry, every node must have the same one,
+ * except in an uncommitted suffix of its log. Immutable.
  *
- * @param state before the first entry; none when the entries are all that there ever were
- * @param entries the committed ones, without a gap
- * @param uncommitted the others, of any node: nobody may have been told of them
- * @param violations where the logs contradict each other
+ * @param state the snapshot before the first entry; empty if the entries start at index 0
+ * @param entries the committed entries, without gaps
+ * @param uncommitted the remaining entries of any node, none of which may have been acknowledged
+ * @param violations the contradictions between the logs
  */
 public record MergedLog(
         List<SnapshotRecord> state,
         List<ExportedEntry> entries,
         List<ExportedEntry> uncommitted,
         List<Violation> violations) {
-    /** Told of each entry by a replay. */
+    /** A callback that receives each entry while the log is replayed on the model. */
     public interface Visitor {
-        /** Before the first entry. */
+        /** Called with the initial model, before the first entry is applied. */
         default void begin(Model model) {}
 
-        /** After an entry, {@code effects} what its commands came to. */
+        /** Called after an entry is applied, with the effects of its commands. */
         void after(ExportedEntry entry, List<Effect> effects, Model model);
     }
 
     /**
-     * Merges the logs of nodes.
+     * Merges the exported logs of the nodes.
      *
-     * @throws IllegalArgumentException when they do not reach each other: some of the log is in none of them
+     * @throws IllegalArgumentException if a committed entry is in none of the logs
      */
     public static MergedLog of(List<ExportedLog> logs) {
         return of(logs, List.of());
@@ -107,7 +107,7 @@ public record MergedLog(
                 .getKey();
     }
 
-    /** Logs that are equal at an entry are equal before it; what follows a difference was never committed. */
+    /** Checks Raft's log matching property: if two logs have the same entry at an index, all their earlier entries are equal too. */
     private static List<Violation> contradictions(List<ExportedLog> logs, List<ExportedEntry> merged) {
         List<Violation> violations = new ArrayList<>();
         long first = merged.isEmpty() ? 0 : merged.get(0).getIndex();
@@ -133,17 +133,17 @@ public record MergedLog(
         return violations;
     }
 
-    /** The index of the first entry that can be replayed. */
+    /** Returns the index of the first entry that can be replayed. */
     public long firstIndex() {
         return state.isEmpty() ? 0 : state.get(0).getHeader().getLogIndex() + 1;
     }
 
-    /** The index of the last committed entry. */
+    /** Returns the index of the last committed entry. */
     public long lastIndex() {
         return firstIndex() + entries.size() - 1;
     }
 
-    /** Applies every entry to the model, and tells the visitors. */
+    /** Applies every committed entry to a new model, notifies the visitors, and returns the model. */
     public Model replay(List<? extends Visitor> visitors) {
         Model model = state.isEmpty() ? new Model() : new Model(state);
         visitors.forEach(visitor -> visitor.begin(model));

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A watch of a history, over all its streams.
+ * One watch of a recorded history, including all streams on which it was resumed.
  *
- * @param request the last stream's
- * @param steps what it told
- * @param deliveries how many responses came
+ * @param request the request of the last stream
+ * @param steps the updates that the watch delivered
+ * @param deliveries the number of responses received
  */
 record RecordedWatch(int id, WatchRequest request, List<WatchStep> steps, int deliveries) {
     static RecordedWatch of(int id, List<WatchPiece> pieces) throws IOException {
@@ -42,7 +42,7 @@ record RecordedWatch(int id, WatchRequest request, List<WatchStep> steps, int de
         return new RecordedWatch(id, request, steps, deliveries);
     }
 
-    /** What was broken of what it told. */
+    /** Checks this watch against the expected events, and returns the violations. */
     List<Violation> check(WatchTruth truth) {
         return WatchChecker.of("watch " + id, request, truth).check(steps);
     }

@@ -16,20 +16,20 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Whether tokens worked until they were revoked, and no longer. Needs no log.
+ * Checks that a token works until it is revoked, and not afterwards. Needs no Raft log.
  *
  * <ol>
- *   <li>No call is refused its right before anybody has asked for the revocation.
- *   <li>No call succeeds that began after the revocation was acknowledged.
- *   <li>A watch ends within a second of that, if its node was in touch with the majority. The history shows it: in each half of
- *       that second the node was asked for a linearizable read, by anybody, and answered it.
+ *   <li>No call is denied before the revocation was requested.
+ *   <li>No call succeeds if it started after the revocation was acknowledged.
+ *   <li>A watch is closed within one second of the acknowledgement if its node had contact with a quorum. The history proves such contact
+ *       if the node received and served a linearizable read from any client in each half of that second.
  * </ol>
  */
 final class RevocationChecker {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final Set<String> REFUSALS = Set.of("UNAUTHENTICATED", "PERMISSION_DENIED", "PERMISSION_CHANGED");
 
-    private final Map<String, NavigableMap<Long, Long>> reads = new HashMap<>(); // by node, from call to return
+    private final Map<String, NavigableMap<Long, Long>> reads = new HashMap<>(); // per node: call time to return time
     private final Map<String, Long> askedNanos = new HashMap<>();
     private final Map<String, Long> ackedNanos = new HashMap<>();
     private final Map<String, Integer> served = new TreeMap<>();
@@ -81,7 +81,7 @@ final class RevocationChecker {
     private void judgeEnd(TokenUse watch, long acked, boolean refused) {
         long nanos = Math.max(0, watch.getReturnNanos() - acked);
         if (!refused && nanos <= SECOND_NANOS) {
-            return; // it went with its connection, which says nothing
+            return; // a connection failure closed the watch, which proves nothing
         }
         if (!readsInHalfASecond(watch.getNode(), acked)
                 || !readsInHalfASecond(watch.getNode(), acked + SECOND_NANOS / 2)) {
@@ -117,7 +117,7 @@ final class RevocationChecker {
         return use.getKind().name().replace("KIND_", "").toLowerCase(Locale.ROOT);
     }
 
-    /** Undecided when no token was seen both working and revoked. */
+    /** Returns the result, which is undecided unless the history has calls before and after a revocation, and a watch that spans one. */
     HistoryCheck.Result result() {
         Map<String, String> counts = new LinkedHashMap<>();
         counts.put("tokens revoked", Integer.toString(ackedNanos.size()));

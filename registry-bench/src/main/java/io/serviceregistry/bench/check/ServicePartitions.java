@@ -34,9 +34,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Cuts a history into parts that can be judged apart: one for each service, or for each instance of a service that nobody read as a
- * whole. Left out are reads that may be stale, failed reads, and lists of services; services with overrides, holds, checks or
- * weights are not judged, for what happened to them cannot be told from their callers' operations alone.
+ * Splits a history into partitions that can be checked for linearizability independently: one per service, or one per instance if no client
+ * read the whole service. Possibly stale reads, failed reads and service listings are omitted. Services with status overrides,
+ * self-preservation, health checks or weight updates are skipped, because client operations alone do not determine their state.
  */
 final class ServicePartitions {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -56,7 +56,7 @@ final class ServicePartitions {
                 .forEach(this::add);
     }
 
-    /** The parts of a history, by name. */
+    /** Returns the partitions of a history, keyed by service or instance name. */
     static SortedMap<String, List<Call<ServiceOperation>>> of(List<Op> operations) {
         ServicePartitions partitions = new ServicePartitions(operations);
         SortedMap<String, List<Call<ServiceOperation>>> parts = new TreeMap<>();
@@ -82,7 +82,7 @@ final class ServicePartitions {
         }
     }
 
-    /** Whose a lease is can be known from whoever was told of it. */
+    /** Learns from a response which instance each lease id belongs to, and which services must be skipped. */
     private void learn(Op op) {
         if (op.isGranted() && op.response() instanceof RegisterResponse registered) {
             holders.put(
@@ -108,7 +108,7 @@ final class ServicePartitions {
         boolean open = op.kind().isWrite()
                 && (op.isIndeterminate() || op.record().getReason().equals("REQUEST_TOO_OLD"));
         if (!known && !open) {
-            return; // refused for reasons that have nothing to do with instances: without effect
+            return; // rejected for a reason unrelated to the instance, so it had no effect
         }
         switch (op.kind()) {
             case REGISTER -> register(op, op.register(), known);
@@ -123,7 +123,7 @@ final class ServicePartitions {
                 add(op, service(key), new ServiceOperation.Read(seen, true, Optional.of(key.getInstanceId())));
             }
             case DISCOVER -> discover(op);
-            case LIST -> {} // of more than one service
+            case LIST -> {} // spans several services
         }
     }
 

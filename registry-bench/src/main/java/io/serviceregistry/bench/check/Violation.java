@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.check;
 
 /**
- * A promise that was not kept.
+ * A violation of one of the registry's guarantees.
  *
- * @param promise its name in docs/guarantees.md
- * @param what happened, in one line
+ * @param promise the name of the guarantee in docs/guarantees.md
+ * @param what a one-line description of the violation
  */
 public record Violation(String promise, String what) {
     @Override

@@ -11,14 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Puts the steps of a watch together from its responses, over all its streams. Used by one thread. */
+/** Assembles the multi-part responses of a watch into {@link WatchStep}s, across all streams of the watch. Not thread-safe. */
 public final class WatchAssembly {
     private final Map<InstanceKey, Instance> arriving = new HashMap<>();
     private final List<WatchEvent> unfinished = new ArrayList<>();
 
     private boolean begun;
 
-    /** A stream begins: what the one before had left unfinished is void. A step when the reader had its beginning from elsewhere. */
+    /**
+     * Starts a new stream and discards any incomplete step of the previous one. Returns a step if the first stream resumes from a revision.
+     */
     public Optional<WatchStep> open(WatchRequest request) {
         clear();
         boolean first = !begun;
@@ -33,7 +35,7 @@ public final class WatchAssembly {
         unfinished.clear();
     }
 
-    /** Takes the next response; the step that it completes. */
+    /** Adds the next response, and returns the step that it completes, if any. */
     public Optional<WatchStep> take(WatchResponse response) {
         switch (response.getContentCase()) {
             case SNAPSHOT ->

@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Judges one watch, over all its streams, by what happened: the guarantees of docs/guarantees.md, by their names. Used once, by
- * one thread.
+ * Checks one watch, across all its streams, against the events derived from the Raft log. Violations are named after the guarantees in
+ * docs/guarantees.md. Single-use and not thread-safe.
  */
 public final class WatchChecker {
-    private static final int MAX_VIOLATIONS = 3; // what follows the first is mostly its consequence
+    private static final int MAX_VIOLATIONS = 3; // later violations usually follow from the first
 
     private final String name;
     private final Predicate<Instance> matches;
@@ -32,7 +32,7 @@ public final class WatchChecker {
     private final List<Violation> violations = new ArrayList<>();
     private long position;
 
-    /** A judge of a watch by what it asked for; selectors are not judged. */
+    /** Returns a checker for the namespace, services and filter of a watch request. Selectors are not supported. */
     public static WatchChecker of(String name, WatchRequest request, WatchTruth truth) {
         String namespace = InstanceName.ofService(request.getNamespace(), "").namespace();
         return new WatchChecker(
@@ -48,9 +48,9 @@ public final class WatchChecker {
     }
 
     /**
-     * A judge of a watch.
+     * Creates a checker for one watch.
      *
-     * @param matches whether an instance that is there matches
+     * @param matches tests whether an existing instance matches the watch
      */
     WatchChecker(String name, Predicate<Instance> matches, WatchTruth truth) {
         this.name = name;
@@ -60,7 +60,7 @@ public final class WatchChecker {
         this.position = truth.baseRevision();
     }
 
-    /** What was broken. */
+    /** Checks the steps that the watch delivered, and returns the violations. */
     public List<Violation> check(List<WatchStep> steps) {
         for (WatchStep step : steps.subList(olderThan(truth, steps), steps.size())) {
             if (violations.size() >= MAX_VIOLATIONS) {
@@ -68,7 +68,7 @@ public final class WatchChecker {
             }
             long to = step.toRevision();
             if (to > position && Math.min(position, beginning(step)) < truth.baseRevision()) {
-                moveTo(to); // whatever it tells: it began before the log
+                moveTo(to); // not checked, because it starts before the retained log
             } else if (step instanceof WatchStep.Synced synced) {
                 synced(synced);
             } else if (step instanceof WatchStep.Resumed resumed) {
@@ -82,7 +82,7 @@ public final class WatchChecker {
         return violations;
     }
 
-    /** How many of the first steps are older than what is known of what happened: they are not judged. */
+    /** Returns the number of leading watch steps that precede the retained log, and therefore cannot be checked. */
     static int olderThan(WatchTruth truth, List<WatchStep> steps) {
         return (int) steps.stream()
                 .takeWhile(step -> step.toRevision() < truth.baseRevision()
@@ -128,7 +128,7 @@ public final class WatchChecker {
         quiet("Bookmarkable", bookmark.revision());
     }
 
-    /** Goes on to a revision before which, taken together, nothing that matches has changed. */
+    /** Advances to a revision, and reports a violation if any matching instance has a net change in between. */
     private void quiet(String promise, long toRevision) {
         Map<InstanceKey, WatchEvent> missed = net(replay.advance(toRevision));
         if (!missed.isEmpty()) {
@@ -172,7 +172,7 @@ public final class WatchChecker {
                 violated("Reliable", "two events of " + event.getKey() + " in one coalesced step");
             }
         }
-        // What is as it was before may be told as changed.
+        // A coalesced step may report an instance as changed even if it has no net change.
         told.forEach((key, event) -> {
             if (event.getKind() == WatchEventKind.WATCH_EVENT_KIND_CHANGED && !expected.containsKey(key)) {
                 expected.put(
@@ -188,7 +188,7 @@ public final class WatchChecker {
         }
     }
 
-    /** What several turns come to: kind and instance of each that is not as it was. */
+    /** Coalesces transitions into one event (kind and instance only) for each instance that has a net change. */
     private Map<InstanceKey, WatchEvent> net(List<Turn> turns) {
         Map<InstanceKey, Optional<Instance>> firsts = new LinkedHashMap<>();
         Map<InstanceKey, Turn> lasts = new HashMap<>();
@@ -229,7 +229,7 @@ public final class WatchChecker {
         return Optional.of(event.build());
     }
 
-    /** What is compared of a coalesced event: the way is not told. */
+    /** Clears the fields that a coalesced event does not guarantee: revision, reason and previous status. */
     private static WatchEvent outcome(WatchEvent event) {
         return event.toBuilder()
                 .clearRevision()

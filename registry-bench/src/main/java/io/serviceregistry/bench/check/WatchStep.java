@@ -6,12 +6,12 @@ import io.serviceregistry.proto.v1.WatchEvent;
 import java.util.List;
 import java.util.Map;
 
-/** What a watch told its reader, put together where it came in parts. */
+/** One complete update that a watch delivered, reassembled if it arrived in several responses. */
 public sealed interface WatchStep {
-    /** The revision up to which all is told with it. */
+    /** Returns the revision up to which the watcher is up to date after this step. */
     long toRevision();
 
-    /** All that matches, at a revision: at the beginning, or after a resync. */
+    /** A snapshot of all matching instances at a revision, sent at the start of a watch or after a resync. */
     record Synced(long revision, Map<InstanceKey, Instance> instances) implements WatchStep {
         @Override
         public long toRevision() {
@@ -19,7 +19,7 @@ public sealed interface WatchStep {
         }
     }
 
-    /** The reader had this revision from elsewhere, and resumed from it. */
+    /** The start of a watch that resumes from a revision which the client obtained elsewhere. */
     record Resumed(long revision) implements WatchStep {
         @Override
         public long toRevision() {
@@ -27,11 +27,11 @@ public sealed interface WatchStep {
         }
     }
 
-    /** What changed. */
+    /** The events after {@code fromRevision}, up to and including {@code toRevision}. */
     record Changed(long fromRevision, long toRevision, boolean coalesced, List<WatchEvent> events)
             implements WatchStep {}
 
-    /** All up to a revision was told. */
+    /** A progress notification: all events up to this revision have been delivered. */
     record Bookmark(long revision) implements WatchStep {
         @Override
         public long toRevision() {

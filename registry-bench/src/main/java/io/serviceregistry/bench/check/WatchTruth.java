@@ -13,55 +13,55 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What happened, revision by revision, from a state on. Used by one thread. */
+/** The reference for checking watches: a base state and all later events by revision, derived from the Raft log. Not thread-safe. */
 public final class WatchTruth {
     private final NavigableMap<Long, List<WatchEvent>> events = new TreeMap<>();
     private final long baseRevision;
     private final Map<InstanceKey, Instance> base;
 
-    /** Begins with a state. */
+    /** Creates an empty event sequence that starts from the given instances. */
     WatchTruth(long baseRevision, Map<InstanceKey, Instance> base) {
         this.baseRevision = baseRevision;
         this.base = Map.copyOf(base);
     }
 
-    /** What the log of a node says, which all others have as well. */
+    /** Derives the expected watch events by replaying the exported Raft log of one node. */
     public static WatchTruth of(ExportedLog log) {
         LoggedTruth logged = new LoggedTruth();
         MergedLog.of(List.of(log)).replay(List.of(logged));
         return logged.watchTruth();
     }
 
-    /** Adds all that happened at a revision. */
+    /** Adds all events of one revision. */
     void add(long revision, List<WatchEvent> happened) {
         events.put(revision, happened);
     }
 
-    /** The revision that it begins with. */
+    /** Returns the revision of the base state. */
     public long baseRevision() {
         return baseRevision;
     }
 
-    /** All there was at a revision. */
+    /** Returns all instances that existed at a revision. */
     public Map<InstanceKey, Instance> at(long revision) {
         Replay replay = new Replay(this);
         replay.advance(revision);
         return replay.state();
     }
 
-    /** What happened from after one revision up to another, in order. */
+    /** Returns the events after {@code fromRevision}, up to and including {@code toRevision}, in order. */
     List<WatchEvent> between(long fromRevision, long toRevision) {
         return events.subMap(fromRevision, false, toRevision, true).values().stream()
                 .flatMap(List::stream)
                 .toList();
     }
 
-    /** How many changes it knows. */
+    /** Returns the total number of events. */
     public int size() {
         return events.values().stream().mapToInt(List::size).sum();
     }
 
-    /** A state that events lead from and to. */
+    /** A cursor that applies the expected events to a copy of the base state. */
     static final class Replay {
         private final WatchTruth truth;
         private final Map<InstanceKey, Instance> state;
@@ -77,14 +77,14 @@ public final class WatchTruth {
             return state;
         }
 
-        /** An instance before and after what happened to it. */
+        /** An event, with the state of its instance before and after it. */
         record Turn(WatchEvent event, Optional<Instance> before, Optional<Instance> after) {
             EffectiveStatus previousStatus() {
                 return before.map(Instance::getStatus).orElse(EffectiveStatus.EFFECTIVE_STATUS_UNSPECIFIED);
             }
         }
 
-        /** Goes on to a revision; what happened on the way. */
+        /** Applies the events up to a revision, and returns the resulting transitions. */
         List<Turn> advance(long toRevision) {
             List<Turn> turns = new ArrayList<>();
             for (WatchEvent event : truth.between(revision, toRevision)) {

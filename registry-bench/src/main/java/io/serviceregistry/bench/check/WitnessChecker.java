@@ -33,24 +33,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whether the places that answers claim are a linearization: every answer names its place in the log, so nothing is searched for.
+ * Checks that the log positions in the responses form a valid linearization. Every response carries its position, so no search is needed.
  *
  * <ol>
- *   <li>What was answered is in the log where the answer says, and came to what the answer says by the model.
- *   <li>What was said not to be applied is nowhere in any log, and no request took effect twice.
- *   <li>A read shows the state of the model at its place.
- *   <li>The places agree with real time: nothing linearizable is at an older place than what had been answered, written or read,
- *       before it was called. A LOCAL read is as old as it says at most, an AT_LEAST one as new as it was to be.
+ *   <li>Every acknowledged write is in the log at the reported position, and its result matches the model.
+ *   <li>A write reported as not applied is in no node's log, and no request took effect twice.
+ *   <li>Every read returns the state of the model at its position.
+ *   <li>Positions respect real time: a linearizable operation is never ordered before a read or write that completed before it was called.
+ *       A LOCAL read is no older than its reported age, and an AT_LEAST read has at least the requested revision.
  * </ol>
  *
- * <p>Renewals have no request ids, so of one that was not applied nothing can be said. Pages, selectors and preferred zones are
- * not judged; such answers are counted. One use, one thread: replay with it, then {@link #end}.
+ * <p>Renewals have no request id, so those reported as not applied cannot be checked. Responses that involve paging, selectors or preferred
+ * zones are skipped and counted. Single-use and not thread-safe: replay the log with it, then call {@link #end}.
  */
 public final class WitnessChecker implements MergedLog.Visitor {
-    /** Of each promise. One defect breaks many answers: its stale reads must not crowd its lost writes out. */
+    /** Maximum number of violations per guarantee, so that the many stale reads caused by one bug do not crowd out its lost writes. */
     private static final int MAX_VIOLATIONS = 100;
 
-    private static final long AGE_STEP_NANOS = 1_000_000; // ages are told in whole milliseconds
+    private static final long AGE_STEP_NANOS = 1_000_000; // ages are reported in whole milliseconds
 
     private record RequestKey(String client, long sequence) {}
 
@@ -64,7 +64,7 @@ public final class WitnessChecker implements MergedLog.Visitor {
     private int skipped;
     private int judged;
 
-    /** A checker of these operations. */
+    /** Creates a checker for the operations of a history, and checks their real-time order immediately. */
     public WitnessChecker(List<Op> operations) {
         answered = new ArrayList<>(operations.stream().filter(Op::isOk).toList());
         answered.sort(Comparator.comparingLong(op -> op.record().getLogIndex()));
@@ -72,12 +72,12 @@ public final class WitnessChecker implements MergedLog.Visitor {
         checkRealTime();
     }
 
-    /** Where answers contradict real time: what can be said without a log, while the nodes still run. */
+    /** Returns the violations of real-time order. Needs no log, so it can be used while the nodes are still running. */
     public static List<Violation> contradictions(List<Op> operations) {
         return new WitnessChecker(operations).violations;
     }
 
-    /** Where an answer says it took effect. */
+    /** Returns the log position that the response to an operation reports. */
     static Place place(Op op) {
         return op.kind().isWrite()
                 ? new Place(op.record().getLogIndex(), op.record().getCommandIndex())
@@ -89,7 +89,7 @@ public final class WitnessChecker implements MergedLog.Visitor {
         for (; next < answered.size() && answered.get(next).record().getLogIndex() <= model.logIndex(); next++) {
             Op op = answered.get(next);
             if (op.kind().isWrite() || op.record().getLogIndex() < model.logIndex()) {
-                skipped++; // before the log begins that was kept
+                skipped++; // precedes the retained log
             } else {
                 judged++;
                 checkRead(op, model);
@@ -118,9 +118,9 @@ public final class WitnessChecker implements MergedLog.Visitor {
     }
 
     /**
-     * What was broken, at most some hundred; after the replay.
+     * Runs the final checks after the replay, and returns the violations, at most 100 per guarantee.
      *
-     * @param uncommitted entries in which nothing that was said not to be applied may be either
+     * @param uncommitted the uncommitted entries, which must not contain a request that was reported as not applied either
      */
     public List<Violation> end(List<ExportedEntry> uncommitted) {
         for (; next < answered.size(); next++) {
@@ -149,12 +149,12 @@ public final class WitnessChecker implements MergedLog.Visitor {
         return effects.get(effects.size() - 1).place();
     }
 
-    /** How many answers were held against the model. */
+    /** Returns the number of responses that were checked against the model. */
     public int judged() {
         return judged;
     }
 
-    /** How many answers could not be: older than the log that was kept, or of a form that is not judged. */
+    /** Returns the number of responses that were skipped, because they precede the retained log or use an unsupported query option. */
     public int skipped() {
         return skipped;
     }
@@ -329,7 +329,7 @@ public final class WitnessChecker implements MergedLog.Visitor {
         }
         Map<Place, Op> written = new HashMap<>();
         for (Op op : answered) {
-            if (op.kind().isWrite() && op.kind() != Op.Kind.RENEW) { // renewals of many are one command
+            if (op.kind().isWrite() && op.kind() != Op.Kind.RENEW) { // several clients' renewals share a command
                 Op other = written.put(place(op), op);
                 if (other != null) {
                     violated("AckedMeansDurable", op, "is in the log where " + other.describe() + " was");
@@ -346,7 +346,10 @@ public final class WitnessChecker implements MergedLog.Visitor {
         }
     }
 
-    /** What was answered before this must be reflected; the beginning of time where nothing must. */
+    /**
+     * Returns the time before which every completed operation must be visible to {@code op}, or {@code Long.MIN_VALUE} if there is no such
+     * bound.
+     */
     private static long mustReflectBefore(Op op) {
         if (op.isLinearizable()) {
             return op.callNanos();

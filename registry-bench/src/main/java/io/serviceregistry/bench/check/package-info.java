@@ -1,8 +1,8 @@
 /**
- * Judges what a run has recorded: answers, leases and watches against the logs of the nodes, which a model of the registry
- * replays; the same answers by themselves, for an order that explains them; and the digests of the nodes against each other.
+ * Checkers for a recorded history. They compare responses, leases and watches with a replay of the Raft log on a model of the registry,
+ * search for a linearization of the responses alone, and compare the state digests of the nodes.
  *
- * <p>The judges know nothing of processes and faults; a violation is a sentence about the history.
+ * <p>The checkers are independent of processes and fault injection: a violation is a statement about the history only.
  */
 @NullMarked
 package io.serviceregistry.bench.check;

@@ -17,14 +17,14 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 /**
- * The files of TLS of a cluster. Each renewal is also one of the three steps that change the root: nodes trust both, get
- * certificates of the new one, trust that alone. Two roots take turns, and clients trust both. Thread-safe.
+ * The TLS key and certificate files of a test cluster. Each renewal is also one of the three steps of a root CA rotation: the nodes trust
+ * both roots, get certificates from the new root, then trust only the new root. Two roots alternate, and clients trust both. Thread-safe.
  */
 public final class Certificates {
-    /** Renewals that change the root once. */
+    /** The number of certificate renewals in one root CA rotation. */
     public static final int STEPS = 3;
 
-    private static final Duration VALID = Duration.ofDays(60); // in both directions: wall clocks jump by eleven days
+    private static final Duration VALID = Duration.ofDays(60); // before and after now, as clocks jump by up to 11 days
 
     private final Path directory;
     private final List<X509Bundle> roots = List.of(root("A"), root("B"));
@@ -36,7 +36,10 @@ public final class Certificates {
         write(forClients(), bothRoots());
     }
 
-    /** Makes the files of a node. It keeps its key: one that started between a new key and its certificate would end. */
+    /**
+     * Creates the key and certificate of a node. The key never changes, because a node that started between the writes of a new key and its
+     * certificate would exit.
+     */
     synchronized void add(String clusterId, String node, String host) {
         CertificateBuilder request = request(node)
                 .addSanUriName(URI.create("spiffe://" + clusterId + "/node/" + node))
@@ -49,7 +52,7 @@ public final class Certificates {
         issue();
     }
 
-    /** Gives every node a new certificate. */
+    /** Issues a new certificate to every node, and advances the root CA rotation by one step. */
     public synchronized void renew() {
         renewals++;
         issue();
@@ -63,7 +66,7 @@ public final class Certificates {
         return directory.resolve("clients-ca.pem");
     }
 
-    /** A node's section of the configuration. */
+    /** Returns the {@code tls} section of a node's configuration. */
     String settings(String node, Duration connectionAge) {
         return """
                 tls:
@@ -103,12 +106,12 @@ public final class Certificates {
     private static X509Bundle make(Callable<X509Bundle> making) {
         try {
             return making.call();
-        } catch (Exception e) { // all that Netty declares
+        } catch (Exception e) { // Netty declares no narrower type
             throw new IllegalStateException("a certificate cannot be made", e);
         }
     }
 
-    /** In one step, and for its owner alone, as temporary files are. */
+    /** Replaces a file atomically. Only the owner can read it, because it is created as a temporary file. */
     private void write(Path file, String text) {
         try {
             Path staged = Files.createTempFile(Files.createDirectories(directory), "staged", "");

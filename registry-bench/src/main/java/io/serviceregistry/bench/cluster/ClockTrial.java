@@ -9,22 +9,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A program that says what its wall clock shows and how long a wait takes it: a moved clock must be seen by it, and no wait
- * may be shorter or longer.
+ * A small program that verifies that libfaketime works on this machine: a JVM must see the shifted wall clock, and its timed waits must
+ * keep their length.
  */
 final class ClockTrial {
-    /** How far the clock of a trial is off. */
+    /** The wall clock offset under which the verification runs. */
     static final Duration MOVED = Duration.ofDays(10);
 
     private static final Duration WAIT = Duration.ofMillis(200);
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
-    private static final int MOST_WAITS = 10; // one may end early by chance
+    private static final int MOST_WAITS = 10; // allows for spurious wakeups
     private static final Duration SLACK = Duration.ofMinutes(5);
     private static final Pattern SAID = Pattern.compile("(\\d+) (\\d+) (\\d+)");
 
     private ClockTrial() {}
 
-    /** Prints the milliseconds of the wall clock, those that it took to wait for {@link #WAIT}, and how many waits that took. */
+    /** Prints the wall clock time, the milliseconds spent waiting for {@link #WAIT}, and the number of park calls that the wait needed. */
     public static void main(String... arguments) {
         long beganNanos = System.nanoTime();
         long endNanos = beganNanos + WAIT.toNanos();
@@ -37,7 +37,7 @@ final class ClockTrial {
         System.out.println(System.currentTimeMillis() + " " + tookMillis + " " + waits);
     }
 
-    /** How this Java runs it. */
+    /** Returns the command line that runs this class with the current JVM and class path. */
     static List<String> command() {
         return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -46,9 +46,9 @@ final class ClockTrial {
                 ClockTrial.class.getName());
     }
 
-    /** What is wrong with what a trial under a moved clock has said; empty when nothing is. */
+    /** Returns the problem that this program's output reveals, or empty if the shifted clock works. */
     static Optional<String> judge(String said) {
-        // A JVM may have said something else before.
+        // Only the last line counts, because the JVM may print notices before it.
         Matcher figures = SAID.matcher(said.substring(said.lastIndexOf('\n') + 1));
         if (!figures.matches()) {
             return Optional.of("under a moved clock a JVM said: " + said);

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Who leads and who follows in a cluster that serves, when it was asked.
+ * The Raft roles of the nodes of a ready cluster at one point in time.
  *
- * @param nodes in the order of their addresses; one of them leads
+ * @param nodes the nodes in the order of the queried addresses; exactly one is the leader
  */
 public record ClusterRoles(List<Node> nodes) {
 
-    /** One node: what it calls itself, where it takes calls, and whether it leads. */
+    /** A node's id, its client address, and whether it is the leader. */
     public record Node(String id, String address, boolean leads) {
-        /** In one word. */
+        /** Returns "leader" or "follower". */
         public String role() {
             return leads ? "leader" : "follower";
         }
@@ -30,7 +30,7 @@ public record ClusterRoles(List<Node> nodes) {
         }
     }
 
-    /** Asks every node, again and again until all serve and one of them leads. */
+    /** Polls the nodes until all are ready and exactly one is the leader. */
     public static ClusterRoles await(List<String> addresses) {
         long deadline = System.nanoTime() + Insisting.PATIENCE.toNanos();
         while (System.nanoTime() - deadline < 0) {
@@ -46,12 +46,12 @@ public record ClusterRoles(List<Node> nodes) {
                 return new ClusterRoles(nodes);
             }
             LockSupport.parkNanos(
-                    Insisting.LOOK_AGAIN_NANOS); // they were asked one after the other, and hold an election
+                    Insisting.LOOK_AGAIN_NANOS); // an election may be in progress
         }
         throw new IllegalStateException("not one leader within " + Insisting.PATIENCE + " at " + addresses);
     }
 
-    /** What a node was. */
+    /** Returns the role of the node with this id, or "?" if there is no such node. */
     public String of(String id) {
         return nodes.stream()
                 .filter(node -> node.id().equals(id))

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** A directory and all that is below it. */
+/** Recursive deletion of directories. */
 public final class DirectoryTree {
     private DirectoryTree() {}
 
-    /** Deletes it. */
+    /** Deletes a directory and all its contents. */
     public static void delete(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

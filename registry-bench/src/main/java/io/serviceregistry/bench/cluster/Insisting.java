@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/** Asks a node that is starting again and again. */
+/** Retries a gRPC call to a starting node until it returns the expected response. */
 final class Insisting {
     static final Duration PATIENCE = Duration.ofMinutes(2);
     static final long LOOK_AGAIN_NANOS = 50_000_000;
@@ -31,7 +31,7 @@ final class Insisting {
                 StatusResponse::getReady);
     }
 
-    /** The first answer that is as wanted. */
+    /** Repeats a call until its response satisfies the condition, and returns that response. Fails after two minutes. */
     static <Q, R> R until(
             String address, Credentials credentials, MethodDescriptor<Q, R> method, Q request, Predicate<R> wanted) {
         ManagedChannel channel = Channels.to(address, credentials).build();

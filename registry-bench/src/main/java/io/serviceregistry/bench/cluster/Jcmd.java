@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Asks a running JVM of this machine, through the {@code jcmd} of its JDK. */
+/** Runs diagnostic commands on a local JVM with the JDK's {@code jcmd} tool. */
 public final class Jcmd {
     private static final Pattern HEAP_USED = Pattern.compile("heap\\s+total .*?used (\\d+)K");
 
     private final Path program;
     private final long pid;
 
-    /** Questions to a process; fails when that Java has no {@code jcmd}, as a JRE has not. */
+    /** Creates a runner for one process. Fails if {@code javaHome} has no {@code jcmd}, as with a JRE. */
     public Jcmd(Path javaHome, long pid) {
         this.program = javaHome.resolve("bin").resolve("jcmd");
         this.pid = pid;
@@ -26,13 +26,13 @@ public final class Jcmd {
         }
     }
 
-    /** The bytes of the heap that are in use after a full collection. */
+    /** Runs a full garbage collection, and returns the used heap in bytes. */
     public long heapBytesInUse() {
         ask("GC.run");
         return heapBytesInUse(ask("GC.heap_info"));
     }
 
-    /** Reads what G1 says in {@code GC.heap_info}: its first line, whose words differ between releases. */
+    /** Parses the used heap from the first line of G1's {@code GC.heap_info} output, whose wording differs between JDK releases. */
     static long heapBytesInUse(String info) {
         Matcher used = HEAP_USED.matcher(info);
         if (!used.find()) {
@@ -41,12 +41,12 @@ public final class Jcmd {
         return Long.parseLong(used.group(1)) << 10;
     }
 
-    /** Starts recording what it does, with the JDK's profile settings. */
+    /** Starts a Java Flight Recorder recording with the JDK's profile settings. */
     public void startRecording() {
         ask("JFR.start", "name=bench", "settings=profile");
     }
 
-    /** Ends the recording and writes it to a file. */
+    /** Stops the Java Flight Recorder recording and writes it to a file. */
     public void stopRecording(Path file) {
         ask("JFR.stop", "name=bench", "filename=" + file);
     }

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Nodes whose wall clocks can be moved, each by itself and while it runs; their monotonic clocks go on. By {@code libfaketime},
- * which every node is started with: it reads from a file how far the clock is to be off, again after a second. Not thread-safe.
+ * Runs nodes with {@code libfaketime}, so that the wall clock of each running node can be shifted independently. Monotonic clocks are not
+ * affected. The library rereads the node's offset from a file every second. Not thread-safe.
  */
 public final class MovableClocks implements Site {
-    /** A moved clock is looked at no later than this after {@link #move}. */
+    /** The maximum time after {@link #move} until a node sees its new clock offset. */
     public static final Duration SEEN_WITHIN = Duration.ofSeconds(2);
 
     private static final Path LIBRARIES = Path.of("/usr/lib");
@@ -35,16 +35,16 @@ public final class MovableClocks implements Site {
     }
 
     /**
-     * Nodes as they run elsewhere, with such clocks.
+     * Wraps a site, so that its nodes start with libfaketime.
      *
-     * @param directory for the files that say how far each clock is off
-     * @throws IllegalStateException when the library is not there
+     * @param directory the directory for the files that hold each node's clock offset
+     * @throws IllegalStateException if libfaketime is not installed
      */
     public static MovableClocks of(Site site, Path directory) {
         return new MovableClocks(site, directory, library());
     }
 
-    /** Why clocks cannot be moved here; empty when they can. Tries it out on a JVM. */
+    /** Returns the reason why clocks cannot be shifted on this machine, or empty if a trial with a JVM succeeds. */
     public static Optional<String> missing() {
         Path directory = null;
         try {
@@ -76,7 +76,8 @@ public final class MovableClocks implements Site {
                 "LD_PRELOAD=" + library,
                 "FAKETIME_TIMESTAMP_FILE=" + file(nodeId),
                 "FAKETIME_CACHE_DURATION=1",
-                // The monotonic clock stays the machine's; without the second, waits by it end at once.
+                // Leaves the monotonic clock unchanged. Without the second variable, timed waits on it return
+                // immediately.
                 "FAKETIME_DONT_FAKE_MONOTONIC=1",
                 "FAKETIME_FORCE_MONOTONIC_FIX=0",
                 "NO_FAKE_STAT=1"));
@@ -84,7 +85,7 @@ public final class MovableClocks implements Site {
         return site.command(nodeId, clocked);
     }
 
-    /** From now on a node's wall clock is off by so much, forward or back. */
+    /** Sets the offset of a node's wall clock from real time. The offset may be negative. */
     public void move(String nodeId, Duration by) {
         try {
             Path next = Files.writeString(directory.resolve(nodeId + ".clock.next"), "%+d%n".formatted(by.toSeconds()));

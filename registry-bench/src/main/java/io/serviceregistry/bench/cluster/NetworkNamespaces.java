@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Each node in a network namespace of its own, so that a node can be cut off from the others while clients still reach it.
+ * Runs each node in its own Linux network namespace, so that it can be partitioned from its peers while clients still reach it.
  *
  * <pre>
  *  root namespace           hub namespace              a namespace per node
@@ -18,9 +18,9 @@ import java.util.Optional;
  *                                  ---veth--- .2 n2   ...
  * </pre>
  *
- * <p>The bridge has a namespace of its own too: in the root namespace the machine's own firewall would look at what crosses
- * it. Names and subnet are unique to this object, and {@link #close} removes all of it: nothing of others is touched.
- * Needs root, {@code ip} and {@code iptables}; {@link #missing} tells. Not thread-safe.
+ * <p>The bridge has its own namespace too, because in the root namespace the host's firewall would filter the bridged traffic. The names
+ * and the subnet are unique to this object, and {@link #close} removes only those resources. Needs root, {@code ip} and {@code iptables};
+ * see {@link #missing}. Not thread-safe.
  */
 public final class NetworkNamespaces implements Site, AutoCloseable {
     private static final int ROOT_HOST = 254;
@@ -36,7 +36,7 @@ public final class NetworkNamespaces implements Site, AutoCloseable {
         this.subnet = subnet;
     }
 
-    /** Why this machine and user cannot have them; empty when they can. Tries it out. */
+    /** Returns the reason why network namespaces are unavailable to this user on this machine, or empty if a trial succeeds. */
     public static Optional<String> missing() {
         try (NetworkNamespaces trial = create(1)) {
             trial.isolate("n1");
@@ -47,7 +47,7 @@ public final class NetworkNamespaces implements Site, AutoCloseable {
         }
     }
 
-    /** Why connections between nodes cannot be led over the clients' namespace; empty when they can. Tries it out. */
+    /** Returns the reason why connections between nodes cannot be redirected through the root namespace, or empty if a trial succeeds. */
     public static Optional<String> missingDetours() {
         try (NetworkNamespaces trial = create(2)) {
             trial.detour("n1", "n2");
@@ -59,9 +59,9 @@ public final class NetworkNamespaces implements Site, AutoCloseable {
     }
 
     /**
-     * Makes the namespaces of n1 and on.
+     * Creates the network namespaces of the nodes n1, n2 and so on.
      *
-     * @throws IllegalStateException when it cannot; nothing is left then
+     * @throws IllegalStateException if the setup fails, after removing the namespaces created so far
      */
     public static NetworkNamespaces create(int nodes) {
         NetworkNamespaces namespaces = unused();
@@ -74,7 +74,7 @@ public final class NetworkNamespaces implements Site, AutoCloseable {
         }
     }
 
-    /** A name and a subnet that nothing on this machine has; from the process id on, so that two runs do not meet. */
+    /** Picks an unused name prefix and subnet. The search starts from the process id, so that concurrent runs do not collide. */
     private static NetworkNamespaces unused() {
         String names = SystemCommand.run("ip netns list");
         String routes = SystemCommand.run("ip -4 route show table all");
@@ -128,18 +128,18 @@ public final class NetworkNamespaces implements Site, AutoCloseable {
         return inside;
     }
 
-    /** Cuts a node off from the others, both ways and for every port; clients still reach it. */
+    /** Partitions a node from its peers, in both directions and on all ports. Clients can still reach it. */
     public void isolate(String nodeId) {
         iptables(nodeId, "-A INPUT -i eth0 ! -s " + clientHost() + " -j DROP");
         iptables(nodeId, "-A OUTPUT -o eth0 ! -d " + clientHost() + " -j DROP");
     }
 
-    /** What one node sends to another is dropped; the other direction is as before. */
+    /** Drops all packets from one node to another. The opposite direction is not affected. */
     public void cut(String from, String to) {
         iptables(to, "-A INPUT -s " + host(from) + " -j DROP");
     }
 
-    /** So many percent of the packets from one node to another get lost. */
+    /** Randomly drops the given percentage of the packets from one node to another. */
     public void lose(String from, String to, int percent) {
         iptables(
                 to,
@@ -147,40 +147,40 @@ public final class NetworkNamespaces implements Site, AutoCloseable {
                         + " -m statistic --mode random --probability %.2f -j DROP".formatted(percent / 100.0));
     }
 
-    /** Whatever one node sends to another resets the connection it is on. */
+    /** Responds to every TCP packet from one node to another with a connection reset. */
     public void reset(String from, String to) {
         iptables(to, "-A INPUT -s " + host(from) + " -p tcp -j REJECT --reject-with tcp-reset");
     }
 
     /**
-     * What a node sends goes through a line of so many kilobits a second, and waits for up to 0.4 s before it: to clients as well.
+     * Limits a node's outgoing traffic, including that to clients, to a rate in kilobits per second. Packets are queued for up to 0.4 s.
      */
     public void narrow(String nodeId, int kilobits) {
         SystemCommand.run("ip netns exec " + namespace(nodeId) + " tc qdisc replace dev eth0 root tbf rate " + kilobits
                 + "kbit burst 16kb latency 400ms");
     }
 
-    /** A node's line is as wide as before. */
+    /** Removes the bandwidth limit of a node. */
     public void widen(String nodeId) {
         SystemCommand.run("ip netns exec " + namespace(nodeId) + " tc qdisc del dev eth0 root");
     }
 
-    /** Where clients are. */
+    /** Returns the IP address of the root namespace, in which the clients run. */
     public String clientHost() {
         return subnet + ROOT_HOST;
     }
 
-    /** New connections from one node to another go to the same port of {@link #clientHost} instead. */
+    /** Redirects new connections from one node to another to the same port on {@link #clientHost}. */
     public void detour(String from, String to) {
         iptables(from, "-t nat -A OUTPUT -d " + host(to) + " -p tcp -j DNAT --to-destination " + clientHost());
     }
 
-    /** New connections from a node go where they are meant to go. */
+    /** Stops redirecting the new connections of a node. */
     public void straighten(String from) {
         iptables(from, "-t nat -F OUTPUT");
     }
 
-    /** Ends whatever else keeps a node from hearing others or being heard. */
+    /** Removes a node's firewall rules for partitions, packet loss and resets. Redirects and bandwidth limits remain. */
     public void rejoin(String nodeId) {
         iptables(nodeId, "-F INPUT");
         iptables(nodeId, "-F OUTPUT");
@@ -203,9 +203,9 @@ public final class NetworkNamespaces implements Site, AutoCloseable {
     }
 
     /**
-     * Removes everything that was made. The processes inside must have ended. Any number of times.
+     * Removes all namespaces that this object created. The processes in them must have exited. Idempotent.
      *
-     * @throws IllegalStateException when one cannot be removed; the others are
+     * @throws IllegalStateException if a namespace cannot be removed; the others are still removed
      */
     @Override
     public void close() {

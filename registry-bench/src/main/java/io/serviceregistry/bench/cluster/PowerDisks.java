@@ -23,22 +23,22 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
- * A disk for each node whose power can be cut. A cut loses what the node has not synced, including the names of files, and tears
- * the writes in progress.
+ * Gives each node a disk on which a power cut can be simulated. A cut loses all data that the node has not fsynced, including directory
+ * entries, and tears the writes in progress.
  *
- * <p>Each disk is an ext4 image on one shared file system in memory. A cut first freezes the shared file system, which stops all
- * disks at the same instant: the nodes continue to write to the page cache, but no fsync returns. The frozen images therefore hold
- * everything that was synced. Their copies become the disks, and {@link UnsyncedWrites} adds a random part of the other sectors.
- * Two mount options keep the kernel from syncing by itself: the journal is committed only every five minutes, and a file that
- * replaces another is not written early.
+ * <p>Each disk is an ext4 image on one shared file system in memory. A cut first freezes the shared file system, which stops all disks at
+ * the same instant: the nodes continue to write to the page cache, but no fsync returns. The frozen images therefore hold everything that
+ * was synced. Their copies become the disks, and {@link UnsyncedWrites} adds a random subset of the other sectors. Two mount options keep
+ * the kernel from syncing on its own: the journal is committed only every five minutes, and a file that replaces another is not flushed
+ * early.
  *
  * <p>Needs root and loop devices; see {@link #missing}. Not thread-safe.
  */
 public final class PowerDisks implements AutoCloseable {
-    private static final String SIZE = "1g"; // sparse: takes the memory that is written to
-    private static final String SHARED_SIZE = "6g"; // for five nodes
+    private static final String SIZE = "1g"; // sparse, so only written blocks use memory
+    private static final String SHARED_SIZE = "6g"; // enough for five nodes
     private static final String MOUNT = "mount -o loop,commit=300,noauto_da_alloc ";
-    private static final Duration RELEASED_WITHIN = Duration.ofSeconds(15); // by processes that have been killed
+    private static final Duration RELEASED_WITHIN = Duration.ofSeconds(15); // killed processes release files late
     private static final Duration TRY_AGAIN = Duration.ofMillis(20);
 
     /** The time between the freeze and the kill, in which the nodes write their next entries. */
@@ -58,7 +58,7 @@ public final class PowerDisks implements AutoCloseable {
         this.images = directory.resolve("images");
     }
 
-    /** Why this machine and user cannot have them; empty when they can. Tries it out. */
+    /** Returns the reason why power cuts cannot be simulated by this user on this machine, or empty if a trial succeeds. */
     public static Optional<String> missing() {
         try {
             Path trial = Files.createTempDirectory("registry-power-");
@@ -74,10 +74,10 @@ public final class PowerDisks implements AutoCloseable {
     }
 
     /**
-     * Makes a disk for each node, as the directory of its name.
+     * Creates a disk for each node, and mounts it on a subdirectory named after the node.
      *
-     * @param directory where the directories are, and the images
-     * @throws IllegalStateException when it cannot; nothing is left then
+     * @param directory the parent directory of the mount points and the disk images
+     * @throws IllegalStateException if the setup fails, after unmounting the disks created so far
      */
     public static PowerDisks create(Path directory, Collection<String> nodeIds) {
         PowerDisks disks = new PowerDisks(directory);
@@ -92,7 +92,7 @@ public final class PowerDisks implements AutoCloseable {
                 SystemCommand.run("truncate -s " + SIZE + ' ' + image);
                 SystemCommand.run("mkfs.ext4 -q -F -J size=4 -N 8192 " + image);
                 disks.mount(disks.disk(nodeId), MOUNT + image + ' ');
-                Files.delete(disks.disk(nodeId).resolve("lost+found")); // a node refuses what is not its own
+                Files.delete(disks.disk(nodeId).resolve("lost+found")); // a node rejects unknown files
             }
             return disks;
         } catch (IOException e) {
@@ -140,7 +140,7 @@ public final class PowerDisks implements AutoCloseable {
         ServerProcess.killAll(nodes.values());
     }
 
-    /** Copies what is on the disks beside them, where {@link #close} leaves it. */
+    /** Copies the contents of each disk to a sibling directory, which survives {@link #close}. */
     public void keep() {
         mounted.stream()
                 .filter(point -> !point.equals(images) && !point.equals(memory))
@@ -169,7 +169,7 @@ public final class PowerDisks implements AutoCloseable {
         mounted.add(point);
     }
 
-    /** A process that was killed may hold its files for a moment longer. */
+    /** Unmounts a file system, with retries, because a killed process may hold its files open for a moment. */
     private void unmount(Path point) {
         long endNanos = System.nanoTime() + RELEASED_WITHIN.toNanos();
         while (true) {
@@ -187,9 +187,9 @@ public final class PowerDisks implements AutoCloseable {
     }
 
     /**
-     * Takes the disks away, with all that is on them. The processes on them must have ended. Any number of times.
+     * Unmounts the disks and discards their contents. The processes that use them must have exited. Idempotent.
      *
-     * @throws IllegalStateException when one cannot be taken away; the others are
+     * @throws IllegalStateException if a disk cannot be unmounted; the others are still unmounted
      */
     @Override
     public synchronized void close() {

@@ -5,9 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The processor time that processes have taken, as Linux counts it. */
+/** Reads the CPU time of a process from Linux's {@code /proc} file system. */
 public final class ProcessCpu {
-    /** What {@code /proc} counts in on every Linux of today, whatever the kernel's own tick. */
+    /**
+     * The unit of CPU time in {@code /proc} (USER_HZ), which is the same on all current Linux systems regardless of the kernel's tick rate.
+     */
     private static final int MICROS_PER_TICK = 10_000;
 
     private static final int USER_TIME = 11;
@@ -15,7 +17,7 @@ public final class ProcessCpu {
 
     private ProcessCpu() {}
 
-    /** Of a process so far, in microseconds. */
+    /** Returns the user and system CPU time that a process has used so far, in microseconds. */
     public static long micros(long pid) {
         try {
             return micros(Files.readString(Path.of("/proc/" + pid + "/stat")));
@@ -24,7 +26,9 @@ public final class ProcessCpu {
         }
     }
 
-    /** Of a line of {@code /proc/PID/stat}: a name in brackets, which may hold anything, is its second field. */
+    /**
+     * Parses the CPU time from a {@code /proc/PID/stat} line. Its second field is a name in parentheses, which may contain any character.
+     */
     static long micros(String stat) {
         String[] afterName = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return (Long.parseLong(afterName[USER_TIME]) + Long.parseLong(afterName[SYSTEM_TIME])) * MICROS_PER_TICK;

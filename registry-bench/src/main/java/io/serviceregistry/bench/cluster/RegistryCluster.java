@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of node processes for benchmarks and fault runs, with optional TLS and access control. Not thread-safe. */
+/** A cluster of node processes for benchmarks and robustness tests, with optional TLS and access control. Not thread-safe. */
 public final class RegistryCluster extends NodeProcesses {
     private static final String ID = "bench";
 
@@ -29,18 +29,18 @@ public final class RegistryCluster extends NodeProcesses {
     private Credentials operator = Credentials.NONE;
     private @Nullable Certificates certificates;
 
-    /** Plans a cluster on 127.0.0.1. */
+    /** Configures a cluster on 127.0.0.1 without starting it. */
     public RegistryCluster(int nodes, Path directory, NodeJava java, String settings) {
         this(nodes, directory, java, settings, Site.LOOPBACK);
     }
 
-    /** Plans a cluster with the given id on 127.0.0.1. */
+    /** Configures a cluster with the given id on 127.0.0.1 without starting it. */
     public RegistryCluster(String clusterId, int nodes, Path directory, NodeJava java, String settings) {
         this(clusterId, nodes, directory, java, settings, Site.LOOPBACK);
     }
 
     /**
-     * Plans a cluster without starting it.
+     * Configures a cluster without starting it.
      *
      * @param settings additional YAML sections of each node's configuration; may be empty
      */
@@ -55,7 +55,7 @@ public final class RegistryCluster extends NodeProcesses {
         withSettings(id -> settings);
     }
 
-    /** Makes the planned nodes require TLS. */
+    /** Configures all nodes to require TLS. */
     public RegistryCluster withTls(Duration connectionAge) {
         Certificates files = new Certificates(directory.resolve("tls"));
         ids().forEach(id -> files.add(clusterId, id, member(id).host()));
@@ -79,7 +79,7 @@ public final class RegistryCluster extends NodeProcesses {
         return this;
     }
 
-    /** Enables HTTP on all planned nodes. */
+    /** Enables HTTP on all configured nodes. */
     public RegistryCluster withHttp() {
         withHttp(ids().size());
         return this;
@@ -137,7 +137,7 @@ public final class RegistryCluster extends NodeProcesses {
                 addresses().get(0), operator, AccessServiceGrpc.getSetGrantMethod(), token.grant("*"), granted -> true);
     }
 
-    /** Returns the request that adds a planned node to the cluster. */
+    /** Returns the request that adds a configured node as a cluster member. */
     public NewMember asMember(String id) {
         Member member = member(id);
         return new NewMember(id, member.grpc(), member.peer(), member.raft(), "");

@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where the servers of one run keep their data and logs: a fresh directory. */
+/** A fresh directory for the data and logs of the servers in one benchmark run. */
 public final class RunDirectory {
     private final Path path;
 
@@ -13,17 +13,17 @@ public final class RunDirectory {
         this.path = path;
     }
 
-    /** The checkout that this program was started from. */
+    /** Returns the source checkout from which this program was started. */
     public static Path checkout() {
         return Path.of(System.getProperty("registry-bench.checkout", "")).toAbsolutePath();
     }
 
-    /** The parent of runs in a checkout, where {@code mvn clean} finds them. */
+    /** Returns the parent of all run directories in a checkout. It is below {@code target}, so {@code mvn clean} removes it. */
     public static Path inTarget(Path checkout) {
         return checkout.resolve("registry-bench/target/runs");
     }
 
-    /** A new directory in a parent. */
+    /** Creates a new run directory in {@code parent}. */
     public static RunDirectory create(Path parent) {
         try {
             Files.createDirectories(parent);
@@ -33,12 +33,11 @@ public final class RunDirectory {
         }
     }
 
-    /** The directory. */
     public Path path() {
         return path;
     }
 
-    /** Deletes something in it, with all that is below. */
+    /** Recursively deletes a path inside the run directory. */
     public void delete(Path inside) {
         if (!inside.startsWith(path) || inside.equals(path)) {
             throw new IllegalArgumentException("inside: " + inside + " (expected: below " + path + ')');

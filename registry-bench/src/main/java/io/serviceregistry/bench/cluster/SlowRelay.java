@@ -26,8 +26,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands between those who connect and a server, as a long line: what either says reaches the other after a delay, in order.
- * Each piece has a delay of its own, from {@code delay} to half as much again. Connections are made at once. Thread-safe.
+ * A TCP proxy that simulates a high-latency link. It forwards data in order in both directions, and delays each chunk by a random time
+ * between {@code delay} and 1.5 times {@code delay}. Connection setup is not delayed. Thread-safe.
  */
 public final class SlowRelay implements AutoCloseable {
     private static final int CONNECT_MILLIS = 3_000;
@@ -35,12 +35,12 @@ public final class SlowRelay implements AutoCloseable {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final long delayNanos;
-    private final SplittableRandom jitter; // used by the one thread of the loop
+    private final SplittableRandom jitter; // confined to the event loop thread
 
     /**
-     * A relay that listens nowhere yet.
+     * Creates a proxy that does not listen on any address yet.
      *
-     * @param delay 1 ms at least
+     * @param delay the minimum one-way delay, at least 1 ms
      */
     public SlowRelay(Duration delay, long seed) {
         if (delay.toMillis() < 1) {
@@ -51,9 +51,9 @@ public final class SlowRelay implements AutoCloseable {
     }
 
     /**
-     * Listens at an address for those who want to reach another.
+     * Listens on {@code at}, forwards its connections to {@code server}, and returns the bound address.
      *
-     * @throws IllegalStateException when the address cannot be had
+     * @throws IllegalStateException if the address cannot be bound
      */
     public InetSocketAddress relay(InetSocketAddress at, InetSocketAddress server) {
         ChannelFuture bound = new ServerBootstrap()
@@ -97,14 +97,14 @@ public final class SlowRelay implements AutoCloseable {
         });
     }
 
-    /** Ends the relay and every connection through it. */
+    /** Closes the listeners and all proxied connections. */
     @Override
     public void close() {
         channels.close().awaitUninterruptibly();
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    /** Passes on what one channel says to another, and its end. */
+    /** Forwards the data and the closing of one channel to another channel, after the delay. */
     private final class Delay extends ChannelInboundHandlerAdapter {
         private final Channel other;
         private final Deque<Runnable> underway = new ArrayDeque<>();
@@ -132,16 +132,16 @@ public final class SlowRelay implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            context.close(); // a reset; the other side is told by channelInactive
+            context.close(); // a connection reset; channelInactive closes the other side
         }
 
         private void later(ChannelHandlerContext context, Runnable passOn) {
             long now = System.nanoTime();
             long due = now + delayNanos + jitter.nextLong(1 + delayNanos / 2);
-            // Not before what was said earlier.
+            // Never overtake data that was received earlier.
             lastDueNanos += Math.max(0, due - lastDueNanos);
             underway.add(passOn);
-            // The timer may turn two around that are due at once: each time the eldest goes, whosever time it is.
+            // The scheduler may reorder tasks with the same deadline, so each task forwards the oldest pending chunk.
             var unused = context.executor()
                     .schedule(() -> underway.remove().run(), lastDueNanos - now, TimeUnit.NANOSECONDS);
         }

@@ -11,7 +11,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** A new token of the registry. */
+/** A randomly generated access token for the registry, with the requests that grant and revoke it. */
 public final class Token {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int SECRET_BYTES = 32;
@@ -26,17 +26,17 @@ public final class Token {
         this.text = "reg_" + name + '_' + HexFormat.of().formatHex(secret);
     }
 
-    /** Its holder, as grants name him. */
+    /** Returns the principal name by which grants refer to this token. */
     public String who() {
         return "token:" + name;
     }
 
-    /** What calls carry. */
+    /** Returns the secret bearer token that calls carry. */
     public String text() {
         return text;
     }
 
-    /** Lets it register and discover services; may be sent again. */
+    /** Returns an idempotent request that permits this token to register and discover the matching services. */
     public SetGrantRequest grant(String services) {
         return SetGrantRequest.newBuilder()
                 .setRequestId(request(1))
@@ -49,7 +49,7 @@ public final class Token {
                 .build();
     }
 
-    /** Makes it void; may be sent again. */
+    /** Returns an idempotent request that revokes this token. */
     public RevokeGrantRequest revocation() {
         return RevokeGrantRequest.newBuilder()
                 .setRequestId(request(2))

@@ -1,6 +1,6 @@
 /**
- * What benchmarks and fault runs add to the test kit's node processes: TLS and tokens, network namespaces, clock and
- * disk faults, and finding the leader.
+ * Test cluster support shared by benchmarks and robustness tests, on top of the test kit's node processes: TLS and tokens, leader
+ * discovery, process statistics, and clients that keep instances registered.
  */
 @NullMarked
 package io.serviceregistry.bench.cluster;

@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Whether a backup in which one bit is not as it was is refused, wherever it is: single bits of a copy are flipped and flipped back. */
+/** Checks that backup verification detects single-bit corruption at any position, by flipping bits in a copy one at a time. */
 final class BackupDamage {
     private static final int ANYWHERE = 200;
 
-    /** So many bytes at either end, one bit of each: what stands there decides how the rest is read. */
+    /** The number of bytes at each end of the file that get one bit flip each, because they determine how the rest is parsed. */
     private static final int AT_EACH_END = 48;
 
     private final Path copy;
@@ -29,7 +29,7 @@ final class BackupDamage {
         this.random = random;
     }
 
-    /** A backup, of which a copy is damaged. */
+    /** Runs the check on a temporary copy of a backup file. */
     static BackupDamage of(Path backup, Random random) {
         try {
             Path copy = backup.resolveSibling(backup.getFileName() + ".flipped");
@@ -65,7 +65,7 @@ final class BackupDamage {
             violations.add(new Violation(
                     "BackupIsWhole", "a backup is taken for whole with bit " + bit + " flipped in byte " + position));
         } catch (BackupDamagedException e) {
-            change(file, position, bit); // refused: back as it was
+            change(file, position, bit); // detected, so restore the bit
         }
     }
 

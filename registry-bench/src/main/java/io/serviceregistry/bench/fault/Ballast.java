@@ -8,14 +8,14 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import java.util.Map;
 
-/** Large writes that nobody asks about: they make the log grow. */
+/** Grows the Raft log with large writes that are not recorded in the history. */
 final class Ballast {
     private static final int WRITES = 400;
-    private static final String LARGE = "x".repeat(7_000); // of the 8 KiB that metadata may have
+    private static final String LARGE = "x".repeat(7_000); // metadata is limited to 8 KiB
 
     private Ballast() {}
 
-    /** Writes 2.8 MB, or less when some of it fails. */
+    /** Writes 2.8 MB, or less if some writes fail. */
     static void write(RegistryCluster cluster) {
         try (RegistryClient client = cluster.client().name("ballast").build()) {
             InstanceSpec spec = InstanceSpec.of(InstanceKey.of("ballast", "b"))
@@ -25,7 +25,7 @@ final class Ballast {
                 try {
                     client.register(spec);
                 } catch (RegistryException e) {
-                    // The others are enough.
+                    // Ignored: the remaining writes grow the log enough.
                 }
             }
         }

@@ -2,12 +2,12 @@ package io.serviceregistry.bench.fault;
 
 import java.time.Duration;
 
-/** How many writes a second the load gets through a healthy cluster, of which a part must be seen before a fault counts. */
+/** The workload's write throughput on a healthy cluster. The cluster must regain a fraction of it before the next fault is injected. */
 final class Baseline {
     private static final Duration MEASURED = Duration.ofSeconds(5);
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    /** Other programs share the cores: less than this is not their doing. */
+    /** The fraction of the baseline throughput that must be reached. It is low because other programs share the CPU cores. */
     private static final double SHARE = 0.25;
 
     private final LoadedCluster cluster;
@@ -18,18 +18,20 @@ final class Baseline {
         this.writesPerSecond = writesPerSecond;
     }
 
-    /** Measures it, for some seconds, on a cluster that is whole. */
+    /** Measures the write throughput of a healthy cluster for five seconds. */
     static Baseline measure(LoadedCluster cluster) {
         return new Baseline(cluster, rate(cluster, MEASURED));
     }
 
-    /** Waits until the writes of a second reach their share of it, through every node; false when that does not come to pass. */
+    /**
+     * Waits until every node serves requests and the write throughput reaches the required fraction of the baseline. Returns false on
+     * timeout.
+     */
     boolean await() {
         return cluster.load().recorded().awaitProgress()
                 && Waiting.until(() -> rate(cluster, LOOK) >= SHARE * writesPerSecond);
     }
 
-    /** Writes a second. */
     double writesPerSecond() {
         return writesPerSecond;
     }

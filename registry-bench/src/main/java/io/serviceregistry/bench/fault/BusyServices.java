@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * The services that some clients share: others every few seconds, so that a search for an order of operations has parts of bounded
- * size.
+ * The service names on which a group of clients contends. They change every few seconds, which bounds the size of each partition in the
+ * linearizability search.
  *
- * @param count how many at a time
+ * @param count the number of services in use at a time
  */
 record BusyServices(String name, int count) {
     private static final long EPOCH_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** The name of one of them at a time of the recording. */
+    /** Returns a random one of the service names that are in use at the given recording time. */
     String any(long nanos, RandomGenerator random) {
         return name + '-' + nanos / EPOCH_NANOS + '-' + random.nextInt(count);
     }

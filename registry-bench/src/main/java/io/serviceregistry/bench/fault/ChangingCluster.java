@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A cluster whose members change, and the operator who changes them: each change is asked for until it is done, and the
- * cluster is whole again before it returns. One thread operates.
+ * A test cluster with membership operations. Each membership change is retried until it succeeds, and returns once the cluster is healthy
+ * again. Not thread-safe.
  */
 final class ChangingCluster extends WatchedCluster {
     private static final Duration CALL = Duration.ofSeconds(30);
@@ -27,7 +27,7 @@ final class ChangingCluster extends WatchedCluster {
                 .build();
     }
 
-    /** Starts one more node and makes it a member; its id. */
+    /** Starts a new node, adds it as a member, and returns its id. */
     String grow() {
         String id = cluster().plan();
         restart(id);
@@ -35,7 +35,7 @@ final class ChangingCluster extends WatchedCluster {
         return id;
     }
 
-    /** Takes a member away for good; its node ends by itself. */
+    /** Removes a member permanently, and waits until its process exits on its own. */
     void remove(String id) {
         leave(id);
         if (!Waiting.until(() -> !process(id).isAlive())) {
@@ -44,7 +44,7 @@ final class ChangingCluster extends WatchedCluster {
         awaitWhole("without " + id);
     }
 
-    /** Kills a node, takes its disk away, and has it back under its id. */
+    /** Kills a node, wipes its data directory, and adds it again under the same id. */
     void replace(String id) {
         process(id).kill();
         cluster().wipe(id);
@@ -53,14 +53,14 @@ final class ChangingCluster extends WatchedCluster {
         add(id);
     }
 
-    /** Stops a node as an operator does, and starts it again. */
+    /** Stops a node gracefully and restarts it. */
     void stopAndStart(String id) {
         process(id).stop();
         restart(id);
         awaitWhole("after the restart of " + id);
     }
 
-    /** Moves leadership; why not, when it was refused. */
+    /** Transfers leadership. Returns the error message if that fails, or empty on success. */
     Optional<String> transfer() {
         try {
             operator.transferLeadership();
@@ -73,7 +73,7 @@ final class ChangingCluster extends WatchedCluster {
     private void add(String id) {
         insist("add " + id, () -> {
             if (!process(id).isAlive()) {
-                restart(id); // it may end on the way, for its supervisor to start it again
+                restart(id); // the node may exit while joining, and expects a supervisor to restart it
             }
             operator.addMember(cluster().asMember(id));
         });

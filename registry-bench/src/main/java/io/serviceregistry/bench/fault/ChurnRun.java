@@ -17,12 +17,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Another leader every three seconds, by kills, pauses and transfers of leadership: what is dead goes
- * nevertheless, and what lives does not lapse.
+ * The {@code churn} scenario: changes the leader every three seconds by a kill, a pause or a leadership transfer. Abandoned instances must
+ * still be removed in time, and renewed leases must not expire.
  */
 public final class ChurnRun {
     private static final Duration EVERY = Duration.ofSeconds(3);
-    private static final Duration PAUSE = Duration.ofMillis(1_600); // longer than the longest election timeout
+    private static final Duration PAUSE = Duration.ofMillis(1_600); // exceeds the maximum election timeout
     private static final Duration DOWN = Duration.ofMillis(300);
     private static final Duration CALL = Duration.ofSeconds(4);
     private static final long DEAD_EVERY_MILLIS = 500;
@@ -40,7 +40,7 @@ public final class ChurnRun {
         this.random = new Random(plan.seed());
     }
 
-    /** Runs it for so long; otherwise as {@link FaultRun#run}. The faults of the plan are not used. */
+    /** Runs the scenario for the given time, like {@link FaultRun#run}. Ignores the fault counts of the plan. */
     public static Report run(FaultPlan plan, Duration lasts, Consumer<String> progress) {
         ChurnRun churn = new ChurnRun(plan, lasts, progress);
         return Stage.with(plan, Scenario.none(), progress, (none, cluster) -> churn.on(cluster));
@@ -81,7 +81,10 @@ public final class ChurnRun {
         }
     }
 
-    /** Makes the leader another; a kill only while all others serve, or nobody could lead. */
+    /**
+     * Forces a leader change, and returns the method used. Kills or pauses the leader only if all nodes are healthy, so that a quorum
+     * remains.
+     */
     private String change(String leader, LoadedCluster cluster) {
         boolean whole = cluster.watch().ailment(0).isEmpty();
         int dice = random.nextInt(3);

@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Asks every node for its status, many times a second: who leads, who has caught up, and what the digests are. {@link
- * #look} is called by one thread, the rest by any.
+ * Polls the status of every node many times per second, to track the leader, replication progress and state digests. {@link #look} must be
+ * called by one thread; the other methods are thread-safe.
  */
 final class ClusterWatch {
     private static final Duration DEADLINE = Duration.ofSeconds(1);
@@ -36,7 +36,7 @@ final class ClusterWatch {
         this.digests = digests;
     }
 
-    /** Asks every node that does not owe an answer. */
+    /** Sends a status request to every node that has none in flight. */
     void look() {
         for (NodeCalls node : nodes) {
             if (asked.add(node.node())) {
@@ -51,7 +51,7 @@ final class ClusterWatch {
         }
     }
 
-    /** Those that are asked. */
+    /** Returns the ids of the polled nodes. */
     List<String> nodes() {
         return nodes.stream().map(NodeCalls::node).toList();
     }
@@ -70,7 +70,7 @@ final class ClusterWatch {
         latest.computeIfPresent(node, (id, seen) -> new Seen(seen.status(), seen.atNanos() - FRESH_NANOS));
     }
 
-    /** What a node said a moment ago; empty when it is silent. */
+    /** Returns a node's latest status, or empty if the node has not responded in the last 500 ms. */
     Optional<StatusResponse> status(String node) {
         Seen seen = latest.get(node);
         return seen == null || System.nanoTime() - seen.atNanos() > FRESH_NANOS
@@ -78,7 +78,7 @@ final class ClusterWatch {
                 : Optional.of(seen.status());
     }
 
-    /** The node that leads the highest term known, if it says so itself. */
+    /** Returns the node that reports itself as the leader of the highest known term, if any. */
     Optional<String> leader() {
         return nodes.stream()
                 .map(NodeCalls::node)
@@ -92,17 +92,17 @@ final class ClusterWatch {
         return status.getHeader().getRole() == NodeRole.NODE_ROLE_LEADER;
     }
 
-    /** How many terms had a leader that was seen. */
+    /** Returns the number of terms in which a leader was observed. */
     int termsLed() {
         return terms.size();
     }
 
-    /** The highest term that any node has told of. */
+    /** Returns the highest term that any node has reported. */
     long highestTerm() {
         return highestTerm.get();
     }
 
-    /** The highest log index that any node is known to have committed. */
+    /** Returns the highest commit index in the latest statuses of the nodes. */
     long commitIndex() {
         return latest.values().stream()
                 .mapToLong(seen -> seen.status().getCommitIndex())
@@ -110,7 +110,10 @@ final class ClusterWatch {
                 .orElse(0);
     }
 
-    /** Why the cluster is not whole, for people: empty when all nodes serve one leader and have applied so much. */
+    /**
+     * Returns the reason why the cluster is unhealthy, or empty if all nodes are ready, agree on the leader, and have applied
+     * {@code logIndex}.
+     */
     Optional<String> ailment(long logIndex) {
         Set<String> leaders = new HashSet<>();
         for (NodeCalls node : nodes) {

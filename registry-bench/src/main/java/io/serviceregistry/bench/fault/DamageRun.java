@@ -11,11 +11,11 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Damages one file of one node at a time, while other nodes are down or partitioned. The damaged node is always restarted within
- * its round, so that undetected damage cannot accumulate on a majority.
+ * The {@code damage} scenario: corrupts one file of one node at a time, while other nodes are down or partitioned. The corrupted node is
+ * always restarted within its round, so that undetected corruption cannot accumulate on a majority.
  */
 final class DamageRun implements StorageRun.Faults {
-    /** Long enough for several elections, which the voting fence may have to prevent. */
+    /** Long enough for several elections, in which a node that lost log entries must not vote. */
     private static final Duration ELECTIONS = Duration.ofSeconds(4);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
@@ -34,7 +34,7 @@ final class DamageRun implements StorageRun.Faults {
         }
     }
 
-    /** A fixed order, so that a short run has every schedule. */
+    /** The order in which the schedules repeat. It is fixed, so that even a short run covers every schedule. */
     private static final List<Schedule> ORDER = List.of(
             Schedule.LAST_COPY_ABSENT,
             Schedule.OTHERS_ABSENT,
@@ -85,8 +85,8 @@ final class DamageRun implements StorageRun.Faults {
     }
 
     /**
-     * Of three nodes, A and B acknowledge writes that C misses. B loses them, A becomes unreachable, and C returns. If B voted, B
-     * and C would elect a leader without these writes.
+     * Tests that a node which lost log entries does not vote. Of three nodes, A and B acknowledge writes that C misses. B loses them, A
+     * becomes unreachable, and C returns. If B voted, B and C would elect a leader without these writes.
      */
     private void damageWithLastCopyAbsent() {
         List<String> lagging = followers().subList(0, minority());
@@ -130,11 +130,11 @@ final class DamageRun implements StorageRun.Faults {
         othersReturn.run();
     }
 
-    /** The leader still counts the entries that the follower acknowledged before the damage. */
+    /** Corrupts and restarts a follower, while the leader still counts the entries that the follower had acknowledged. */
     private void damageFollower() {
         String victim = followers().get(0);
         cluster.kill(List.of(victim));
-        load.awaitWrites(WRITES); // proves that the other nodes hold all that the victim had acknowledged
+        load.awaitWrites(WRITES); // proves that the others have all that the victim acknowledged
         log(
                 victim,
                 random.nextBoolean()

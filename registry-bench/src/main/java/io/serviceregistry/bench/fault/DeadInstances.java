@@ -20,16 +20,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Instances whose holders die as soon as they have registered, and how long they stay. Each is the only one of its
- * service, so that no storm governor keeps it.
+ * Registers instances that are never renewed, and measures how long they stay in the registry. Each is the only instance of its service, so
+ * self-preservation does not retain it.
  *
- * <p>The promise is in registry time, which stands still while nobody leads: gone by two TTLs, the time to its removal and
- * a second after the last renewal, whatever happens to the leader. Wall time is what people see; it is measured, from before
- * the registration was sent until an answer said that the instance is gone.
+ * <p>The guarantee is in registry time, which stops while there is no leader: despite leader changes, an instance is removed within two
+ * TTLs plus its removal delay plus a small slack. Wall time, which users experience, is only measured: from sending the registration to the
+ * first response without the instance.
  */
 final class DeadInstances implements AutoCloseable {
     private static final Duration REMOVE_AFTER = Duration.ofSeconds(2);
-    private static final long SLACK_MILLIS = 1_500; // one leader change, its looks at due leases, a commit
+    private static final long SLACK_MILLIS = 1_500; // a leader change, its scan for due leases, and a commit
     private static final int SHORTEST_TTL_SECONDS = 3;
     private static final int DIFFERENT_TTLS = 3;
     private static final long LOOK_MILLIS = 200;
@@ -45,7 +45,7 @@ final class DeadInstances implements AutoCloseable {
         this.random = random;
     }
 
-    /** Registers one more, and leaves it to die. */
+    /** Registers one more instance, and polls until it is removed. */
     synchronized void add() {
         Duration ttl = Duration.ofSeconds(SHORTEST_TTL_SECONDS + random.nextInt(DIFFERENT_TTLS));
         Dead dead = new Dead("dead-%04d".formatted(all.size()), ttl, System.nanoTime());
@@ -62,7 +62,7 @@ final class DeadInstances implements AutoCloseable {
         return all.size();
     }
 
-    /** True when nothing is left to see. */
+    /** Returns true if every instance has been removed or has failed to register. */
     synchronized boolean allGone() {
         return all.stream().allMatch(Dead::isDone);
     }
@@ -71,7 +71,7 @@ final class DeadInstances implements AutoCloseable {
         return all.stream().flatMap(dead -> dead.violations().stream()).toList();
     }
 
-    /** How long each stayed in wall time, as a share of two TTLs and its removal, ascending. */
+    /** Returns each removed instance's lifetime in wall time, divided by two TTLs plus the removal delay, in ascending order. */
     synchronized double[] sharesOfBound() {
         return all.stream()
                 .filter(dead -> dead.goneNanos != 0)
@@ -80,7 +80,7 @@ final class DeadInstances implements AutoCloseable {
                 .toArray();
     }
 
-    /** The same in registry time, by the last answer that still showed it. */
+    /** Like {@link #sharesOfBound}, but in registry time, up to the last response that contained the instance. */
     synchronized double[] registryShares() {
         return all.stream()
                 .filter(dead -> dead.goneNanos != 0)
@@ -112,7 +112,7 @@ final class DeadInstances implements AutoCloseable {
 
         private void registered(@Nullable GrantedLease granted) {
             if (granted == null) {
-                failed = true; // it may be there or not: nothing can be measured
+                failed = true; // the instance may or may not exist, so it cannot be measured
                 return;
             }
             grantedMillis = granted.header().registryTimeMillis();

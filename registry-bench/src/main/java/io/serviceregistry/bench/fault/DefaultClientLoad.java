@@ -26,25 +26,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * Requests by clients with nothing set but their addresses, at a fixed rate whatever becomes of them: each instance is registered, one
- * in ten is renewed by hand and looked for in a linearizable read, and most are deregistered some seconds later. None of it may fail.
+ * An open-loop workload of clients with default settings. It registers instances at a fixed rate, renews and linearizably reads one in ten,
+ * and deregisters most of them a few seconds later. Any failed request is a violation.
  */
 final class DefaultClientLoad implements AutoCloseable {
     private static final int SERVICES = 100;
     private static final int CLIENTS = 4;
     private static final int TICK_MILLIS = 10;
-    private static final int MAX_UNDER_WAY = 10_000; // what a stall of ten seconds holds up, twice
+    private static final int MAX_UNDER_WAY = 10_000; // twice the backlog of a 10 s stall
     private static final int SHOWN = 20;
-    private static final int SHARE_THAT_STAYS = 20; // one in so many
+    private static final int SHARE_THAT_STAYS = 20; // one in this many is never deregistered
     private static final int SHARE_LOOKED_AT = 10;
     private static final int SHORTEST_STAY_MILLIS = 2_000;
     private static final int LONGEST_STAY_MILLIS = 8_000;
 
     private final List<RegistryClient> clients = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
-    private final SplittableRandom random; // of the timer's pacing task
+    private final SplittableRandom random; // used only by the pacing task
     private final int rate;
-    private final Map<InstanceKey, Long> present = new ConcurrentHashMap<>(); // acknowledged and not to be deregistered
+    private final Map<InstanceKey, Long> present = new ConcurrentHashMap<>(); // registered, and no deregistration sent
     private final Set<InstanceKey> gone = ConcurrentHashMap.newKeySet();
     private final Map<String, AtomicLong> answered = new ConcurrentHashMap<>();
     private final Map<String, AtomicLong> failed = new ConcurrentHashMap<>();
@@ -72,7 +72,7 @@ final class DefaultClientLoad implements AutoCloseable {
         var unused = timer.scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Begins what is due; what the machine could not keep up with is made up for. */
+    /** Starts all registrations that are due, catching up if the timer ran late. */
     private void tick() {
         long due = (System.nanoTime() - begunNanos) * rate / TimeUnit.SECONDS.toNanos(1);
         while (goesOn && begun < due) {
@@ -144,7 +144,7 @@ final class DefaultClientLoad implements AutoCloseable {
                 : cause.toString();
     }
 
-    /** Keeps the first of many: a fault of the cluster fails thousands. */
+    /** Records a violation. Only the first 20 are kept, because one cluster failure fails thousands of requests. */
     private void wrong(Violation violation) {
         synchronized (violations) {
             if (violations.size() < SHOWN) {
@@ -161,18 +161,18 @@ final class DefaultClientLoad implements AutoCloseable {
         return "load-%02d".formatted(number);
     }
 
-    /** Begins nothing more; true once nothing is under way. */
+    /** Stops sending new requests, and returns true if none is in flight. */
     boolean stop() {
         goesOn = false;
         return underWay.get() == 0;
     }
 
-    /** The leases of instances that must be there now. */
+    /** Returns the lease id of each instance that must currently be registered. */
     Map<InstanceKey, Long> present() {
         return Map.copyOf(present);
     }
 
-    /** Whether the removal of an instance was acknowledged. */
+    /** Returns true if the deregistration of an instance was acknowledged. */
     boolean isGone(InstanceKey key) {
         return gone.contains(key);
     }
@@ -187,7 +187,7 @@ final class DefaultClientLoad implements AutoCloseable {
         return failed.values().stream().mapToLong(AtomicLong::get).sum();
     }
 
-    /** In a line, for people. */
+    /** Returns a one-line progress summary. */
     String summary() {
         return "%d registered, %d failed, %d under way".formatted(count("register"), failures(), underWay.get());
     }
@@ -196,7 +196,7 @@ final class DefaultClientLoad implements AutoCloseable {
         return answered.getOrDefault(method, new AtomicLong()).get();
     }
 
-    /** What was asked and how it went. */
+    /** Returns the request statistics for the report. */
     Map<String, String> counts() {
         Map<String, String> counts = new LinkedHashMap<>();
         for (String method : List.of("register", "renew", "deregister", "discover")) {

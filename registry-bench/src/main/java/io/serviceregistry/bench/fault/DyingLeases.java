@@ -15,15 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/**
- * Leases of many services, ten to each, that are all renewed at once and never again.
- */
+/** Leases for a mass expiry: ten per service, all renewed once at the same time and never again. */
 final class DyingLeases {
-    /** Less than they are held for. */
+    /** The removal delay of the instances, which is shorter than the scenario's self-preservation period. */
     static final Duration REMOVE_AFTER = Duration.ofSeconds(5);
 
     private static final int CONNECTIONS_PER_NODE = 2;
-    private static final int AT_ONCE = 10_000; // as many as one request may renew
+    private static final int AT_ONCE = 10_000; // the maximum number of leases per renewal request
     private static final Duration CALL = Duration.ofSeconds(20);
 
     private final InstanceNames names = new InstanceNames("dying");
@@ -32,7 +30,7 @@ final class DyingLeases {
     private long firstDeadMillis;
     private long lastDeadMillis;
 
-    /** Registers so many. */
+    /** Registers {@code count} instances with the given TTL. */
     DyingLeases(int count, Duration ttl, List<String> addresses, long seed) {
         this.ttl = ttl;
         try (RegistryTarget target =
@@ -45,7 +43,7 @@ final class DyingLeases {
         return leases.length;
     }
 
-    /** Renews all of them a last time. */
+    /** Renews all leases one last time, and records when they will expire. */
     void renewForTheLastTime(NodeCalls node) {
         firstDeadMillis = Long.MAX_VALUE;
         for (int from = 0; from < leases.length; from += AT_ONCE) {
@@ -61,17 +59,17 @@ final class DyingLeases {
         }
     }
 
-    /** The registry time at which the first of them are due. */
+    /** Returns the registry time at which the first lease is due to expire. */
     long firstDeadMillis() {
         return firstDeadMillis;
     }
 
-    /** The registry time at which all of them are due. */
+    /** Returns the registry time at which the last lease is due to expire. */
     long lastDeadMillis() {
         return lastDeadMillis;
     }
 
-    /** What a node answers those who look for healthy instances of one of their services. */
+    /** Queries a node for the healthy instances of a random one of these services. */
     DiscoverResponse healthyOfOne(NodeCalls node, RandomGenerator random) {
         DiscoverRequest request = DiscoverRequest.newBuilder()
                 .setService(names.service(random.nextInt(leases.length / InstanceNames.PER_SERVICE)))
@@ -80,7 +78,7 @@ final class DyingLeases {
                 .join();
     }
 
-    /** Whether an answer has all instances of a service, lapsed and labelled as held. */
+    /** Returns true if a response has all instances of the service, each expired and marked as retained by self-preservation. */
     static boolean isHeldAndLabelled(DiscoverResponse answer) {
         return answer.getHeld()
                 && answer.getInstancesCount() == InstanceNames.PER_SERVICE

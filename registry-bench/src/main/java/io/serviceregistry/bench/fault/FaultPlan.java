@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What a run does.
+ * The parameters of a robustness test run.
  *
- * @param seed all choices come from it; what the machine does at which moment does not
- * @param kills how many kills of the leader count
- * @param pauses how many pauses of the leader count
- * @param isolations how many isolations of the leader count; none where there are no network namespaces
- * @param kept instances kept by the client library
- * @param late leases renewed late but in time
- * @param pace how many times the usual rate writers and readers of keys go at, 1 to 20
- * @param stopAtFirst end with the first violation rather than go on
- * @param secure TLS and rights, with certificates renewed and tokens revoked all the while; of runs on a {@link Stage}
- * @param httpWriters concurrent writers through the Consul, Eureka and REST APIs too; of runs on a {@link Stage}
- * @param java the nodes
- * @param settings more sections of the nodes' configuration, as YAML; may be empty
- * @param directory an empty or new directory for configurations, logs and data
+ * @param seed determines all random choices, but not thread scheduling or timing
+ * @param kills the number of times the leader is killed
+ * @param pauses the number of times the leader is paused
+ * @param isolations the number of times the leader is partitioned; skipped if network namespaces are unavailable
+ * @param kept the number of instances that the client library renews automatically
+ * @param late the number of leases that are renewed late, but within their TTL
+ * @param pace the rate multiplier of the per-node readers and writers, 1 to 20
+ * @param stopAtFirst whether to check the history after each fault, and stop at the first violation
+ * @param secure whether to use TLS and access control, with ongoing certificate rotation and token revocation; {@link Stage} runs only
+ * @param httpWriters whether to also write concurrently through the Consul, Eureka and REST APIs; {@link Stage} runs only
+ * @param java the JVM and options with which the nodes are started
+ * @param settings additional YAML sections of each node's configuration; may be empty
+ * @param directory an empty or new directory for configuration files, logs and data
  */
 public record FaultPlan(
         long seed,
@@ -55,17 +55,17 @@ public record FaultPlan(
         }
     }
 
-    /** A moderate load on three nodes, and no faults. */
+    /** Returns a plan for a moderate workload on three nodes, without faults. */
     public static FaultPlan of(long seed, NodeJava java, Path directory) {
         return new FaultPlan(seed, 3, 0, 0, 0, 200, 90, 1, false, false, false, java, "", directory);
     }
 
-    /** The nodes of the cluster: n1 and on. */
+    /** Returns the node ids: n1, n2 and so on. */
     List<String> nodeIds() {
         return IntStream.rangeClosed(1, nodes).mapToObj(number -> "n" + number).toList();
     }
 
-    /** The same with these faults. */
+    /** Returns a copy with the given numbers of leader kills, pauses and isolations. */
     public FaultPlan withFaults(int newKills, int newPauses, int newIsolations) {
         return new FaultPlan(
                 seed,
@@ -84,7 +84,7 @@ public record FaultPlan(
                 directory);
     }
 
-    /** The same, ending with the first violation. */
+    /** Returns a copy that stops at the first violation. */
     public FaultPlan stoppingAtFirst() {
         return new FaultPlan(
                 seed,
@@ -103,7 +103,7 @@ public record FaultPlan(
                 directory);
     }
 
-    /** The same with or without TLS and rights. */
+    /** Returns a copy with TLS and access control enabled or disabled. */
     public FaultPlan withSecure(boolean newSecure) {
         return new FaultPlan(
                 seed,
@@ -122,7 +122,7 @@ public record FaultPlan(
                 directory);
     }
 
-    /** Returns this plan with {@link HttpWriters}. */
+    /** Returns a copy that also runs {@link HttpWriters}. */
     public FaultPlan withHttpWriters() {
         return new FaultPlan(
                 seed,
@@ -141,7 +141,7 @@ public record FaultPlan(
                 directory);
     }
 
-    /** The same on so many nodes. */
+    /** Returns a copy with the given cluster size. */
     public FaultPlan withNodes(int newNodes) {
         return new FaultPlan(
                 seed,
@@ -160,7 +160,7 @@ public record FaultPlan(
                 directory);
     }
 
-    /** The same with so many leases that are renewed late. */
+    /** Returns a copy with the given number of leases that are renewed late. */
     public FaultPlan withLate(int newLate) {
         return new FaultPlan(
                 seed,
@@ -179,12 +179,12 @@ public record FaultPlan(
                 directory);
     }
 
-    /** Returns true if the load has no lease holders, and fewer clients and readers. */
+    /** Returns true if the workload is light: it has no auto-renewed or late-renewed leases, and fewer clients and reads. */
     boolean isLight() {
         return kept + late == 0;
     }
 
-    /** Returns this plan with a {@linkplain #isLight light} load. */
+    /** Returns a copy with a {@linkplain #isLight light} workload. */
     FaultPlan withLightLoad() {
         return new FaultPlan(
                 seed,
@@ -203,7 +203,7 @@ public record FaultPlan(
                 directory);
     }
 
-    /** The same with so many times the usual load on keys. */
+    /** Returns a copy with the given rate multiplier for the per-node readers and writers. */
     public FaultPlan withPace(int newPace) {
         return new FaultPlan(
                 seed,
@@ -222,7 +222,7 @@ public record FaultPlan(
                 directory);
     }
 
-    /** The same in a directory below. */
+    /** Returns a copy that uses a subdirectory of this plan's directory. */
     public FaultPlan in(String name) {
         return new FaultPlan(
                 seed,
@@ -241,7 +241,7 @@ public record FaultPlan(
                 directory.resolve(name));
     }
 
-    /** The same with more sections of configuration. */
+    /** Returns a copy whose additional node configuration is replaced by the given YAML. */
     public FaultPlan withSettings(String newSettings) {
         return new FaultPlan(
                 seed,

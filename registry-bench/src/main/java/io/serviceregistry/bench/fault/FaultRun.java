@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Faults one after another, or two at once, on a cluster under load. No more than a minority of the nodes is ill at a time, unless
- * the fault is one of all nodes.
+ * Injects the faults of a schedule into a cluster under load, one or two at a time. At most a minority of the nodes is faulty, unless the
+ * fault affects all nodes.
  *
- * <p>A fault counts only when the cluster was whole before and the load got through, and comes at a random moment. In the end the
- * cluster must be whole, and {@link FinalExamination} judges.
+ * <p>Each fault starts at a random moment after the cluster has recovered and serves the workload again. After the last fault the cluster
+ * must be healthy, and {@link FinalExamination} verifies its state.
  */
 public final class FaultRun {
-    private static final int MOST_MILLIS_BEFORE = 800; // into the time between two elections
-    private static final int ONE_IN = 3; // faults have company
+    private static final int MOST_MILLIS_BEFORE = 800; // upper bound of the random delay before a fault
+    private static final int ONE_IN = 3; // one fault in this many is combined with a second
     private static final Duration INTO_STREAM = Duration.ofMillis(40);
     private static final Duration SHORTEST = Duration.ofMillis(500);
     private static final Duration BETWEEN_BURSTS = Duration.ofMillis(100);
@@ -59,10 +59,10 @@ public final class FaultRun {
     }
 
     /**
-     * Runs a scenario. Leaves nothing running; logs, data and, if anything is wrong, the recording stay in the plan's directory.
+     * Runs a fault schedule and stops all processes afterwards. Node logs, data and the recorded history stay in the plan's directory.
      *
-     * @param progress told what happens, a line at a time
-     * @throws IllegalStateException when there is no healthy cluster to begin with
+     * @param progress receives one line for each event of the run
+     * @throws IllegalStateException if the cluster does not become healthy at the start
      */
     public static Report run(FaultPlan plan, Scenario.Recipe recipe, Consumer<String> progress) {
         return Stage.with(
@@ -90,7 +90,7 @@ public final class FaultRun {
         return new Report(List.copyOf(violations), List.of(), Report.withLoad(shown, cluster));
     }
 
-    /** One fault, or two at once, from a whole cluster to a whole cluster. */
+    /** Injects one fault, or two concurrent ones, heals them, and waits until the cluster is healthy again. */
     private List<Violation> round() {
         List<Fault> chosen = choose();
         progress.accept("%d of %d: %s"
@@ -135,9 +135,9 @@ public final class FaultRun {
     }
 
     /**
-     * Lets a fault last, 500 ms at least. Once another leader has answered a write, the node is asked for reads that it cannot
-     * answer, or must not answer from what it holds. Half of the pauses end as soon as such reads wait: a leader that wakes up within
-     * a second does not notice that it slept.
+     * Lets a fault last at least 500 ms, and tries to provoke stale reads. Once a new leader has acknowledged a write, it sends bursts of
+     * reads to the old leader, which must not serve them from its local state. Half of the pauses end right after the first burst, because
+     * a leader that resumes within a second does not detect the pause.
      */
     private void askWhile(Duration time, Fault fault) {
         boolean endsWithNewerWrite = fault.kind().equals(ProcessFaults.PAUSE) && random.nextBoolean();
@@ -145,7 +145,7 @@ public final class FaultRun {
         long beganNanos = history.nanos();
         long endNanos = System.nanoTime() + time.toNanos();
         cluster.elapse(SHORTEST);
-        // Whatever was called since and is answered, another leader has answered.
+        // A write that was sent after the fault started can only have been acknowledged by a new leader.
         Waiting.until(leftUntil(endNanos), () -> history.lastWriteCallNanos() > beganNanos);
         do {
             cluster.load().recorded().burst(fault.victims().get(0), BURST);
@@ -177,7 +177,9 @@ public final class FaultRun {
         return chosen;
     }
 
-    /** Another node as long as a minority is ill; else one that is. */
+    /**
+     * Picks the victim of a second fault: a healthy node if the faulty nodes would still be a minority, otherwise an already faulty node.
+     */
     private String beside(List<String> ill) {
         List<String> from = new ArrayList<>(cluster.nodes());
         from.removeIf(node -> ill.contains(node) == ill.size() < minority());
@@ -196,7 +198,7 @@ public final class FaultRun {
         }
         if (kind.reach() == Kind.Reach.FOLLOWER) {
             shuffled.remove(leader);
-        } else if (kind.reach() == Kind.Reach.LEADER || random.nextBoolean()) { // every other fault is the leader's
+        } else if (kind.reach() == Kind.Reach.LEADER || random.nextBoolean()) { // half of the faults hit the leader
             shuffled.remove(leader);
             shuffled.add(0, leader);
         }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench faults}: one run, a verdict, and how to run it again. */
+/** The {@code registry-bench faults} command, which runs one robustness scenario and prints its verdict and the command that repeats it. */
 @Command(
         name = "faults",
         mixinStandardHelpOptions = true,
@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 public final class FaultsCommand implements Callable<Integer> {
     private static final String SECURED = "leader, outage, churn, power, partial-power, damage and storm";
 
-    /** What a run does. */
+    /** The scenarios that {@code --scenario} can select. */
     enum Name {
         LEADER((command, plan, progress) -> FaultRun.run(plan.withHttpWriters(), Scenario.leader(plan), progress)),
         OUTAGE((command, plan, progress) -> FaultRun.run(plan, Scenario.outage(), progress)),
@@ -179,7 +179,7 @@ public final class FaultsCommand implements Callable<Integer> {
         long theSeed = seed == null ? new Random().nextInt(1_000_000) : seed;
         Path theDirectory = directory == null ? Files.createTempDirectory("registry-faults-") : directory;
         NodeJava shipped = NodeJava.ofCheckout(Path.of(System.getProperty("registry-bench.checkout", ".")));
-        // Nothing is started again in a lapse, and what is measured there is a node that an operator has.
+        // The {@code lapse} scenario never restarts a node and measures timing, so it uses the production JVM flags.
         NodeJava nodeJava = scenario == Name.LAPSE ? shipped : shipped.startedOften();
         FaultPlan plan = FaultPlan.of(theSeed, nodeJava, theDirectory)
                 .withNodes(nodes)

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is asked of a cluster after the last fault: that it heals, that every node holds what was acknowledged, that no
- * lease has lapsed, and that the digests are equal.
+ * Verifies a cluster after the last fault: it recovers, every node has all acknowledged writes, no renewed lease has expired, and the state
+ * digests match.
  */
 final class FinalExamination {
     private final LoadedCluster cluster;
@@ -17,7 +17,7 @@ final class FinalExamination {
         this.cluster = cluster;
     }
 
-    /** Heals, ends the load and examines; everything that is wrong, of the whole run. */
+    /** Waits for recovery, stops the workload, runs the final checks, and returns the violations of the whole run. */
     static List<Violation> of(LoadedCluster cluster) {
         FinalExamination examination = new FinalExamination(cluster);
         examination.run();
@@ -26,7 +26,7 @@ final class FinalExamination {
     }
 
     private void run() {
-        // However short the run: the old root goes, and connections are made without it.
+        // Even a short run must complete one root CA rotation, so that connections are made without the old root.
         cluster.cluster().certificates().ifPresent(files -> {
             if (!Waiting.until(() -> files.renewals() > Certificates.STEPS + 1)) {
                 throw new IllegalStateException("the certificates are not renewed");
@@ -39,11 +39,11 @@ final class FinalExamination {
             violations.add(new Violation("Availability", "a node does not serve although the cluster is healthy"));
         }
         if (cluster.load().hasLeaseHolders()) {
-            // A lease that was not renewed because of the last fault lapses within a TTL from now.
+            // A lease whose renewal was lost in the last fault expires within one TTL.
             cluster.elapse(Load.LONGEST_TTL.plusSeconds(1));
         }
         cluster.load().recorded().finish();
-        // From here on every node has applied everything that was answered: its own state must show it.
+        // After this wait, every node has applied all acknowledged writes, so its local state must contain them.
         if (!isWhole("at the end")) {
             return;
         }

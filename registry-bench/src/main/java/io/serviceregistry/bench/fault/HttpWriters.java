@@ -53,7 +53,7 @@ final class HttpWriters implements Runnable {
         this.http = http;
     }
 
-    /** Starts no more rounds. */
+    /** Stops the writers after the current round. */
     void stop() {
         stopping = true;
     }
@@ -99,7 +99,7 @@ final class HttpWriters implements Runnable {
         };
     }
 
-    /** Each writer adds a check. */
+    /** Registers an instance through the Consul API. Each writer adds a health check to it. */
     private Optional<Writer> consul(String service) {
         String registration = """
                 {"Node": "bench", "Address": "127.0.0.1", "Service": {"Service": "%s", "Port": 1}}""";
@@ -111,7 +111,7 @@ final class HttpWriters implements Runnable {
                         marker -> http.send("PUT", "/v1/catalog/register", check.formatted(service, marker)));
     }
 
-    /** One writer changes the zone, which registers the instance again, and the other adds metadata, which updates it. */
+    /** Registers an instance through the Eureka API. One writer changes the zone, which registers it again, and the other adds metadata. */
     private Optional<Writer> eureka(String service) {
         String registration = """
                 {"instance": {"instanceId": "i", "app": "%s", "hostName": "127.0.0.1", "ipAddr": "127.0.0.1",
@@ -125,7 +125,10 @@ final class HttpWriters implements Runnable {
                         ""));
     }
 
-    /** Both writers replace the metadata on the condition of the same entity tag, so at most one may succeed. */
+    /**
+     * Registers an instance through the REST API. Both writers replace its metadata with the same If-Match ETag, so at most one may
+     * succeed.
+     */
     private Optional<Writer> rest(String service) {
         String registration = """
                 {"instance": {"key": {"instance_id": "i"}, "lease": {"no_ttl": true}}}""";

@@ -29,8 +29,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 
 /**
- * Instances that clients with nothing set but their addresses keep registered, as applications do, each client those of a service. They
- * never stop trying, so none of the leases may ever lapse, whatever happens to the servers.
+ * Instances that the client library keeps registered with default settings, as in an application, with one client per service. The clients
+ * never stop renewing, so none of these leases may expire, regardless of server faults.
  */
 public final class KeptInstances implements AutoCloseable {
     private static final Duration REMOVE_AFTER = Duration.ofSeconds(60);
@@ -38,7 +38,7 @@ public final class KeptInstances implements AutoCloseable {
     private static final Set<ChangeReason> END =
             EnumSet.of(ChangeReason.LAPSED, ChangeReason.EXPIRED, ChangeReason.RECOVERED, ChangeReason.DEREGISTERED);
 
-    /** Where an instance stood when judging began: its lease, and what had happened to it. */
+    /** The lease id and counters of an instance at the time checking started. */
     private record Start(long leaseId, long recoveries, long reRegistrations, long lapses) {}
 
     private final String name;
@@ -48,7 +48,9 @@ public final class KeptInstances implements AutoCloseable {
     private final Map<InstanceKey, Start> starts = new HashMap<>();
     private final ConcurrentLinkedQueue<Violation> ends = new ConcurrentLinkedQueue<>();
 
-    /** @param name what the services are called, with a number */
+    /**
+     * @param name the prefix of the service names, to which a number is appended
+     */
     public KeptInstances(String name, int services, RegistryCluster cluster) {
         this.name = name;
         for (int i = 0; i < services; i++) {
@@ -65,9 +67,9 @@ public final class KeptInstances implements AutoCloseable {
     }
 
     /**
-     * Registers so many, some at a time, and waits until all are.
+     * Registers {@code count} instances in small batches, and waits until all are registered.
      *
-     * @param ttls which they have in turn
+     * @param ttls the lease TTLs, assigned round-robin
      */
     public void register(int count, List<Duration> ttls) {
         for (int i = 0; i < count; i++) {
@@ -86,10 +88,10 @@ public final class KeptInstances implements AutoCloseable {
     }
 
     /**
-     * From now on every lapse and every further registration counts. While a cold cluster takes registrations, an answer may take
-     * longer than the TTL, and a holder cannot renew a lease that it has not heard of.
+     * Treats every later expiry or re-registration as a violation. Earlier ones are excused: a cold cluster may take longer than a TTL to
+     * respond to a registration, and a client cannot renew a lease before it knows the id.
      *
-     * @param held what a node holds
+     * @param held the instances currently stored on a node
      */
     void beginToJudge(Map<InstanceKey, Instance> held) {
         for (Registration kept : registrations) {
@@ -106,7 +108,7 @@ public final class KeptInstances implements AutoCloseable {
         }
     }
 
-    /** Watches each service from now on: the watches would tell of an end. */
+    /** Starts a watch on each service, which reports any expiry or removal of an instance as a violation. */
     void watch() {
         for (int i = 0; i < clients.size(); i++) {
             InstanceWatch watch = clients.get(i)
@@ -130,7 +132,7 @@ public final class KeptInstances implements AutoCloseable {
                                 + event.revision() + ", though its client keeps it")));
     }
 
-    /** True when every watch follows a node. */
+    /** Returns true if every watch is connected to a node and in sync. */
     boolean areWatched() {
         return watches.stream().allMatch(watch -> watch.state() instanceof WatchState.Following);
     }
@@ -139,14 +141,14 @@ public final class KeptInstances implements AutoCloseable {
         return registrations.size();
     }
 
-    /** Renewals that were answered so far. */
+    /** Returns the number of acknowledged renewals so far. */
     long renewals() {
         return registrations.stream()
                 .mapToLong(kept -> kept.counters().renewals())
                 .sum();
     }
 
-    /** How often holders have found their lease lapsed or gone so far, or have given up. */
+    /** Returns how often the clients have found a lease expired or removed, or have stopped renewing it permanently. */
     public long losses() {
         return registrations.stream()
                 .mapToLong(kept -> kept.counters().recoveries()
@@ -155,7 +157,7 @@ public final class KeptInstances implements AutoCloseable {
                 .sum();
     }
 
-    /** What the holders have noticed since judging began, and what the watches were told. */
+    /** Returns the lease losses that the clients have detected since checking started, and those that the watches have reported. */
     List<Violation> violations() {
         List<Violation> violations = new ArrayList<>(ends);
         for (Registration kept : registrations) {
@@ -173,7 +175,9 @@ public final class KeptInstances implements AutoCloseable {
         return violations;
     }
 
-    /** What is wrong with what a node holds. */
+    /**
+     * Returns a violation for each instance that is missing on a node, has a different lease there, or has expired since checking started.
+     */
     List<Violation> missing(String node, Map<InstanceKey, Instance> held) {
         List<Violation> violations = new ArrayList<>();
         starts.forEach((key, start) -> {
@@ -195,7 +199,7 @@ public final class KeptInstances implements AutoCloseable {
         return starts.getOrDefault(key, new Start(0, 0, 0, 0));
     }
 
-    /** Ends the holders; their leases are left to the cluster, which ends too. */
+    /** Closes the clients. Leftover leases do not matter, because the cluster is shut down too. */
     @Override
     public void close() {
         clients.parallelStream().forEach(RegistryClient::close);

@@ -12,11 +12,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * The leader is killed again and again, at default settings, under as many steady writers as nodes: for how long does an
- * application not get a write acknowledged?
+ * The {@code kills} scenario: repeatedly kills the leader of a cluster with default settings, and measures how long writes are unavailable.
+ * It runs as many continuous writers as there are nodes.
  *
- * <p>What was killed is started again once every writer has been acknowledged, so that its start takes no processor from the
- * election that is measured; before the next kill all nodes are whole.
+ * <p>The killed node is restarted only after every writer has had a write acknowledged, so that its startup does not take CPU time from the
+ * measured election. All nodes are healthy before the next kill.
  */
 public final class KillsRun {
     private static final long STEADY_NANOS = 1_000_000_000L;
@@ -38,7 +38,7 @@ public final class KillsRun {
         this.random = new SplittableRandom(plan.seed());
     }
 
-    /** Kills as often as the plan says; its other faults are not used. Otherwise as {@link FaultRun#run}. */
+    /** Runs the scenario with the plan's number of kills, like {@link FaultRun#run}. Ignores the plan's other faults. */
     public static Report run(FaultPlan plan, Consumer<String> progress) {
         WatchedCluster cluster = new WatchedCluster(plan);
         return Stage.clearingUp(plan, cluster::close, () -> new KillsRun(plan, cluster, progress).report());
@@ -100,7 +100,7 @@ public final class KillsRun {
         return List.of();
     }
 
-    /** Waits until a write of each writer is acknowledged that was called after a moment. */
+    /** Waits until every writer has had a write acknowledged that was sent after {@code sinceNanos}. Returns false on timeout. */
     private boolean awaitAcknowledged(long sinceNanos) {
         return Waiting.until(() -> writers.stream().allMatch(writer -> writer.lastAckedCallNanos() - sinceNanos > 0));
     }

@@ -16,27 +16,28 @@ import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
 /**
- * All leases of many services die at once, of one cluster without the storm governor and of one with it. Without, they are gone
- * within two seconds of the time to their removal; with it they are answered, labelled, until its bound, which counts from their
- * lapse, and gone soon after the leader has noticed that holds are over.
- * Those that live are renewed all the while, and none may lapse.
+ * The {@code lapse} scenario: the leases of many services expire at once, first without self-preservation and then with it. Without it, the
+ * instances must be removed within two seconds after their removal delay. With it, they must be served and marked as preserved for the
+ * maximum period, counted from their expiry, and be removed soon afterwards. Other leases are renewed throughout, and must not expire.
  */
 public final class LapseRun {
     private static final int LIVING = 1_000;
-    private static final long ALONE = LIVING + 1; // and the probe
+    private static final long ALONE = LIVING + 1; // plus the instance of the renewal probe
 
-    /** With a TTL of so much, and so much more for each thousand, all are registered within it on two busy cores. */
+    /**
+     * The base TTL. With the increment per thousand leases, it is long enough to register all leases on two busy cores before any expires.
+     */
     private static final Duration SHORTEST_TTL = Duration.ofSeconds(10);
 
     private static final Duration TTL_OF_A_THOUSAND = Duration.ofMillis(800);
 
-    /** So many die before, or as many as will, so that the nodes have compiled what they need for it. */
+    /** The maximum number of leases that expire in a warm-up round, which lets the nodes JIT-compile the expiry path. */
     private static final int MOST_TO_WARM_UP = 20_000;
 
     private static final Duration WARM_UP_TTL = Duration.ofSeconds(5);
     private static final Duration HOLD = Duration.ofSeconds(10);
     private static final long SLACK_MILLIS = 2_000;
-    private static final long HOLD_ENDED_MILLIS = 2_000; // the leader looks for holds that are over once a second
+    private static final long HOLD_ENDED_MILLIS = 2_000; // the leader checks the period once per second
     private static final long LOOK_NANOS = Duration.ofMillis(100).toNanos();
 
     private final FaultPlan plan;
@@ -57,7 +58,7 @@ public final class LapseRun {
         this.leases = leases;
         this.hold = hold;
         this.stayMillis = hold.isZero() ? DyingLeases.REMOVE_AFTER.toMillis() : hold.toMillis();
-        // The lapse may be late, and what follows it.
+        // With self-preservation, both the expiry and the later removal may be late.
         this.slackMillis = hold.isZero() ? SLACK_MILLIS : 2 * SLACK_MILLIS + HOLD_ENDED_MILLIS;
         this.name = name;
         this.cluster = new WatchedCluster(plan);
@@ -66,9 +67,9 @@ public final class LapseRun {
     }
 
     /**
-     * Runs both; otherwise as {@link FaultRun#run}. The faults of the plan are not used.
+     * Runs the scenario without and with self-preservation, like {@link FaultRun#run}. Ignores the fault counts of the plan.
      *
-     * @param leases how many die, ten of each service
+     * @param leases the number of leases that expire, ten per service
      */
     public static Report run(FaultPlan plan, int leases, Consumer<String> progress) {
         List<Violation> violations = new ArrayList<>();
@@ -132,7 +133,7 @@ public final class LapseRun {
         }
     }
 
-    /** True when the living are all that any node has. */
+    /** Returns true if every node has removed all instances except for those that are still renewed. */
     private boolean areAlone() {
         return known(StatusResponse::getInstances)
                         .filter(count -> count <= ALONE)
@@ -174,7 +175,10 @@ public final class LapseRun {
         return hold.isZero() ? "removal" : "hold";
     }
 
-    /** An answer from just before the end of the hold proves nothing: a moment later the first may be gone. */
+    /**
+     * Checks that a random node serves the expired instances of a service as preserved. Ignores a response from after the earliest possible
+     * end of self-preservation, when instances may already be removed.
+     */
     private void lookAtHeld(DyingLeases dying) {
         NodeCalls node = cluster.calls().get(random.nextInt(plan.nodes()));
         DiscoverResponse answer = dying.healthyOfOne(node, random);
@@ -198,7 +202,7 @@ public final class LapseRun {
         return known(status -> status.getHeader().getRegistryTimeMillis()).max().orElse(0);
     }
 
-    /** What the nodes said a moment ago; of those that said something. */
+    /** Returns one value from the latest status of each node that is responding. */
     private LongStream known(ToLongFunction<StatusResponse> figure) {
         return cluster.calls().stream()
                 .flatMap(node -> cluster.watch().status(node.node()).stream())

@@ -28,15 +28,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Holders that use up what the promise allows: each renews its lease, of 5 s, only when nearly two thirds of it have
- * gone, asks two nodes once, and rests for most of a TTL when neither answers.
+ * Clients that renew as late as the lease guarantee allows. Each renews its 5 s lease only after almost two thirds of the TTL, sends one
+ * request to each of two nodes, and backs off for most of a TTL if neither responds.
  *
- * <p>That is enough by the promise: the renewal reaches a node connected to a majority within the TTL. Without the grace
- * after a change of leader it is not enough. Some renewals come right after the leader's death; a follower keeps them for a
- * second, then drops them; a new leader begins a moment later, with two seconds of these leases left; and their
- * holders still rest. (Much less than the two seconds that are left would tell of a busy machine, not of the registry.)
+ * <p>The guarantee covers such clients, because a renewal reaches a node connected to a quorum within the TTL. It only holds thanks to the
+ * grace period after a leader change: some renewals arrive just after the leader dies, a follower buffers them for a second and then drops
+ * them, and the new leader takes over with two seconds left on these leases while their clients still back off. (With much less than two
+ * seconds left, an expiry would indicate a busy machine rather than a bug.)
  *
- * <p>Who tries when runs on the timer's one thread.
+ * <p>All renewals are scheduled on the timer's single thread.
  */
 final class LateHolders {
     static final String SERVICE = "late";
@@ -44,7 +44,9 @@ final class LateHolders {
     private static final Duration TTL = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofMillis(400);
 
-    /** By then a node has said what became of a renewal; shorter than the time between two tries. */
+    /**
+     * The deadline of a call: long enough for a node to report the outcome of a renewal, and shorter than the time between two attempts.
+     */
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
     private static final long REST_NANOS = Duration.ofMillis(3_600).toNanos();
@@ -61,7 +63,9 @@ final class LateHolders {
     private final List<Holder> holders = new ArrayList<>();
     private volatile boolean stopping;
 
-    /** @param sick the nodes that a fault is aimed at right now */
+    /**
+     * @param sick the live set of nodes that are currently affected by a fault
+     */
     LateHolders(List<NodeCalls> nodes, Set<String> sick, ScheduledExecutorService timer, RandomGenerator random) {
         this.nodes = List.copyOf(nodes);
         this.sick = sick;
@@ -69,7 +73,7 @@ final class LateHolders {
         this.random = random;
     }
 
-    /** Registers so many, while all is well, and renews them from then on. */
+    /** Registers {@code count} instances on a healthy cluster, and starts renewing their leases. */
     void register(int count) {
         List<CompletableFuture<Holder>> grants = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -78,7 +82,7 @@ final class LateHolders {
         for (CompletableFuture<Holder> grant : grants) {
             Holder holder = grant.join();
             holders.add(holder);
-            // Spread over the time between two renewals, so that at any moment some are about to renew.
+            // Spread the first renewals over one renewal interval, so that some client is always about to renew.
             after((long) (random.nextDouble() * EARLIEST * TTL.toNanos()), holder::renew);
         }
     }
@@ -89,7 +93,7 @@ final class LateHolders {
                 .setInstanceId(instanceId)
                 .build();
         RegisterRequest request = RegisterRequest.newBuilder()
-                // Without an id a try that was given up could come last, and take the lease from its holder.
+                // Without a request id, a timed-out attempt could be applied last and replace the client's lease.
                 .setRequestId(RequestId.newBuilder()
                         .setClientId(UUID.randomUUID().toString())
                         .setSequence(1))
@@ -104,7 +108,7 @@ final class LateHolders {
                 .thenApply(granted -> new Holder(key, granted.getLeaseId(), life));
     }
 
-    /** Asks one node after the other until one answers. */
+    /** Sends a registration to each node in turn until it succeeds or the attempts are used up. */
     private CompletableFuture<RegisterResponse> insist(RegisterRequest request, int node, int tries) {
         return nodes.get(node % nodes.size())
                 .call(RegistrationServiceGrpc.getRegisterMethod(), request, GRANT_DEADLINE)
@@ -124,17 +128,17 @@ final class LateHolders {
         return holders.stream().mapToLong(holder -> holder.life.renewals()).sum();
     }
 
-    /** Lapses of holders that had not reached any healthy node in time: nothing was promised to them. */
+    /** Returns the number of expiries that are not violations, because the client had not reached a healthy node in time. */
     long lapsesOwed() {
         return holders.stream().mapToLong(holder -> holder.life.lapsesOwed()).sum();
     }
 
-    /** Lapses whose answers were lost. */
+    /** Returns the number of expiries that the clients missed because a response was lost. */
     long lapsesUnheard() {
         return holders.stream().mapToLong(holder -> holder.life.lapsesUnheard()).sum();
     }
 
-    /** Holds the lapses that a node counts against those that the holders know of. */
+    /** Compares the expiry counters of a node's instances with the expiries that the clients have observed. */
     void examine(Collection<Instance> held) {
         long nowNanos = System.nanoTime();
         for (Holder holder : holders) {
@@ -157,12 +161,12 @@ final class LateHolders {
         }
     }
 
-    /** The holder of one lease. */
+    /** A client that renews one lease as late as allowed. */
     private final class Holder {
         private final InstanceKey key;
         private final long leaseId;
         private final LeaseLife life;
-        /** When the newest renewal was sent. */
+        /** The time at which the latest renewal was sent. */
         private volatile long lastCallNanos;
 
         private Holder(InstanceKey key, long leaseId, LeaseLife life) {
@@ -178,7 +182,8 @@ final class LateHolders {
             lastCallNanos = callNanos;
             CompletableFuture<Heard> one = ask(nodes.get(first), callNanos);
             CompletableFuture<Heard> other = ask(nodes.get(second), callNanos);
-            // Both answers: whichever was logged first has seen a lapse, whichever comes back first.
+            // Wait for both responses: only the renewal that was applied first reports an expiry, and its response may
+            // arrive last.
             var unused = one.thenAcceptBoth(other, (left, right) -> {
                 judge(callNanos, List.of(left, right));
                 if (left.isAnswer() || right.isAnswer()) {
@@ -234,7 +239,10 @@ final class LateHolders {
                     .ifPresent(answer -> life.lapsed(callNanos, answer.atNanos(), "gone"));
         }
 
-        /** After every answer, so that being late once excuses no lapse of another time. */
+        /**
+         * Reads the lease's expiry counter. This follows every renewal response, so that one late renewal cannot excuse an unrelated
+         * expiry.
+         */
         private void count(NodeCalls node, long callNanos) {
             GetInstanceRequest request = GetInstanceRequest.newBuilder()
                     .setKey(key)
@@ -242,7 +250,7 @@ final class LateHolders {
                     .build();
             var unused = node.call(DiscoveryServiceGrpc.getGetInstanceMethod(), request, ANSWER)
                     .thenAccept(answer -> {
-                        if (lastCallNanos == callNanos) { // else the next renewal may tell of a lapse in this count
+                        if (lastCallNanos == callNanos) { // otherwise a newer renewal may report the same expiry
                             life.counted(answer.getInstance().getLapses(), System.nanoTime());
                         }
                     });
@@ -258,7 +266,7 @@ final class LateHolders {
         }
     }
 
-    /** What a node said of a renewal, and when; {@link #NOTHING} when it said nothing of the lease. */
+    /** The status that a node returned for a renewal, and the time of the response; {@link #NOTHING} if the call failed or timed out. */
     private record Heard(RenewalStatus status, long atNanos) {
         private static final Heard NOTHING = new Heard(RenewalStatus.RENEWAL_STATUS_UNSPECIFIED, 0);
 

@@ -17,14 +17,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /**
- * What is asked of all nodes all the time, the sick ones included: clients that are recorded, kept instances and late holders.
- * Driven by one thread; {@link #close} may be called by another.
+ * The workload that runs against all nodes, including faulty ones, throughout a robustness test: recorded clients, auto-renewed instances
+ * and late-renewing clients. Driven by one thread; {@link #close} may be called by another.
  */
 final class Load implements AutoCloseable {
     private static final List<Duration> TTLS =
             List.of(Duration.ofSeconds(3), Duration.ofSeconds(4), Duration.ofSeconds(5));
 
-    /** Of the instances that are kept. */
+    /** The longest lease TTL of the auto-renewed instances. */
     static final Duration LONGEST_TTL = TTLS.get(2);
 
     private final FaultPlan plan;
@@ -37,7 +37,9 @@ final class Load implements AutoCloseable {
     private final LateHolders late;
     private final RecordedLoad recorded;
 
-    /** @param sick the nodes that a fault is aimed at right now, of which less is expected */
+    /**
+     * @param sick the live set of nodes that are currently affected by a fault, for which weaker guarantees are checked
+     */
     Load(FaultPlan plan, RegistryCluster cluster, Set<String> sick) {
         this.plan = plan;
         this.cluster = cluster;
@@ -53,15 +55,15 @@ final class Load implements AutoCloseable {
         return calls;
     }
 
-    /** Connections of their own to all nodes, closed with this. */
+    /** Opens a dedicated connection to each node. The connections are closed with this workload. */
     List<NodeCalls> connect() {
         return cluster.ids().stream().map(this::connect).toList();
     }
 
     /**
-     * Begins, on a cluster that is whole, and tells how far it is.
+     * Starts the workload on a healthy cluster, and reports its progress.
      *
-     * @param calls to a node that says how often leases have lapsed
+     * @param calls the connection through which the expiry counters of the leases are read
      */
     void start(NodeCalls calls, Consumer<String> progress) {
         recorded.start();
@@ -79,7 +81,7 @@ final class Load implements AutoCloseable {
         return !plan.isLight();
     }
 
-    /** Waits until no kept lease has lapsed for longer than a TTL: the cluster and its clients are warm. */
+    /** Waits until no auto-renewed lease has expired for a whole TTL, which shows that the cluster and the clients are warmed up. */
     private void awaitCalm(NodeCalls calls) {
         long endNanos = System.nanoTime() + Waiting.PATIENCE.toNanos();
         Map<InstanceKey, Instance> held = calls.held(kept.services());
@@ -99,7 +101,7 @@ final class Load implements AutoCloseable {
         return held.values().stream().mapToLong(Instance::getLapses).sum();
     }
 
-    /** The clients whose doings are recorded. */
+    /** Returns the part of the workload that is recorded in the history. */
     RecordedLoad recorded() {
         return recorded;
     }
@@ -112,21 +114,21 @@ final class Load implements AutoCloseable {
         return late;
     }
 
-    /** What the holders of leases have to complain of so far. */
+    /** Returns the violations that the lease-renewing clients have found so far. */
     List<Violation> violations() {
         List<Violation> violations = new ArrayList<>(kept.violations());
         violations.addAll(late.violations());
         return violations;
     }
 
-    /** Asks nothing more of the nodes, which may then be ended; {@link #close} is to follow. */
+    /** Stops the recorded and late-renewing clients, so that the nodes can be shut down. {@link #close} must still be called. */
     void stop() {
         late.stop();
         recorded.close();
         holdTimer.shutdownNow();
     }
 
-    /** Lets go of everything. Any number of times. */
+    /** Stops the workload and releases its connections and threads. Idempotent. */
     @Override
     public void close() {
         stop();

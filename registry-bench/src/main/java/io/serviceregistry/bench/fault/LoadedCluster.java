@@ -20,12 +20,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A cluster of processes under load, as faults see it. */
+/** A cluster of node processes with a running workload, into which faults can be injected. */
 final class LoadedCluster extends WatchedCluster implements Ground {
-    /** Of certificates. */
+    /** The interval between certificate renewals. */
     private static final Duration RENEWAL = Duration.ofSeconds(10);
 
-    /** Below the life of a root. Calls get a sixth of it to end, which must outlast the 2 s that late holders wait. */
+    /**
+     * The maximum TLS connection age, which is shorter than the lifetime of a root CA. Calls get a sixth of it to finish, which must exceed
+     * the 2 s deadline of the late-renewing clients.
+     */
     private static final Duration CONNECTION_AGE = Duration.ofSeconds(15);
 
     private final ScheduledExecutorService renewer =
@@ -37,7 +40,9 @@ final class LoadedCluster extends WatchedCluster implements Ground {
     private final List<Violation> deaths = new ArrayList<>();
     private final Load load;
 
-    /** @param surroundings where the nodes run, and what ends with them */
+    /**
+     * @param surroundings the network, clocks and disks on which the nodes run
+     */
     LoadedCluster(FaultPlan plan, Surroundings surroundings) {
         super(planned(plan, surroundings), NOW_AND_THEN);
         this.plan = plan;
@@ -55,9 +60,9 @@ final class LoadedCluster extends WatchedCluster implements Ground {
     }
 
     /**
-     * Starts the nodes, then the load, and tells how far it is.
+     * Starts the nodes and then the workload, and reports the progress.
      *
-     * @throws IllegalStateException when the cluster does not become healthy
+     * @throws IllegalStateException if the cluster does not become healthy
      */
     void start(Consumer<String> progress) {
         start();
@@ -68,7 +73,6 @@ final class LoadedCluster extends WatchedCluster implements Ground {
         load.start(calls().get(0), progress);
     }
 
-    /** What is asked of it. */
     Load load() {
         return load;
     }
@@ -135,9 +139,10 @@ final class LoadedCluster extends WatchedCluster implements Ground {
     }
 
     /**
-     * Waits until all nodes serve one leader and have applied what anybody knew committed when this was called.
+     * Waits until all nodes are ready, agree on the leader, and have applied every entry that was known to be committed at the time of the
+     * call.
      *
-     * @return why they do not, after {@link Waiting#PATIENCE} or when one has ended by itself; empty when they do
+     * @return empty on success, or the problem if a node has exited or {@link Waiting#PATIENCE} has elapsed
      */
     Optional<String> awaitHealth() {
         long goal = Math.max(watch().commitIndex(), load.recorded().history().lastLogIndex());
@@ -149,7 +154,7 @@ final class LoadedCluster extends WatchedCluster implements Ground {
         return ailment;
     }
 
-    /** A node that has ended by itself; nobody here starts it again. */
+    /** Returns a description of the first node that has exited, if any. Such a node is not restarted. */
     private Optional<String> ended() {
         return nodes().stream()
                 .filter(node -> !process(node).isAlive())
@@ -158,14 +163,14 @@ final class LoadedCluster extends WatchedCluster implements Ground {
                 .findFirst();
     }
 
-    /** What is wrong so far, by what clients heard of the log too, which takes a moment. */
+    /** Returns {@link #violations} plus the real-time order violations in the history so far. Slower, because it reads the history file. */
     List<Violation> violationsInHistory() {
         List<Violation> violations = violations();
         violations.addAll(load.recorded().contradictions());
         return violations;
     }
 
-    /** What is wrong so far, but for what the recording will show. */
+    /** Returns the violations found so far, without checking the recorded history. */
     List<Violation> violations() {
         List<Violation> violations = load.violations();
         violations.addAll(digests().violations());
@@ -182,7 +187,9 @@ final class LoadedCluster extends WatchedCluster implements Ground {
         return violations;
     }
 
-    /** Ends load and nodes, and adds to a report what the judges say of the recording, and what was skipped. */
+    /**
+     * Stops the workload and the nodes, checks the history, and returns the report with the checkers' results and the skipped faults added.
+     */
     Report judged(Report report) {
         Report judged = load.recorded().judge(cluster(), report);
         List<String> skipped = new ArrayList<>(surroundings.skipped());

@@ -20,18 +20,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that an operator does with the members of a cluster that serves: grow to five, remove two of the first, replace a lost
- * disk, restart each node in turn, move leadership, back up. Clients that were told of the first nodes and nothing else notice
- * none of it: no request fails, nothing acknowledged is lost, no lease lapses. And the backup is what it says: of one and of five nodes that
- * begin with it each holds what the cluster held at its revision, and no bit of it may be another.
+ * The {@code members} scenario: routine operations on a cluster under load. It adds two nodes, removes two original nodes, replaces a lost
+ * disk, takes a backup, performs rolling restarts and transfers leadership. Clients configured with only the original addresses must see no
+ * failed request, lost write or expired lease. The backup must restore to the state at its revision on one and on five nodes, and any
+ * flipped bit in it must be detected.
  */
 public final class MembersRun {
     private static final Duration TTL = Duration.ofSeconds(15);
     private static final Duration TRANSFER_EVERY = Duration.ofSeconds(2);
 
     /**
-     * The longest that the client library goes without asking for the members, and the time to meet them. For so long an operator
-     * is to wait before the last node goes that clients were told of.
+     * The client library's longest interval between member list refreshes, plus the time to connect to new members. An operator must wait
+     * this long before removing the last node that the clients were configured with.
      */
     private static final Duration CLIENTS_LEARN = Duration.ofSeconds(65);
 
@@ -39,12 +39,11 @@ public final class MembersRun {
     private static final long TELL_SECONDS = 10;
 
     /**
-     * How much of it.
+     * The size of a membership scenario.
      *
-     * @param rate registrations a second
-     * @param leases leases kept alive all the while
-     * @param isShort one rolling restart instead of ten, 8 s of moving leadership instead of a minute, and less time between the
-     *     changes
+     * @param rate the registrations per second
+     * @param leases the number of leases that are renewed throughout the run
+     * @param isShort whether to use one rolling restart instead of ten, 8 s of leadership transfers instead of 60 s, and shorter pauses
      */
     public record Size(int rate, int leases, boolean isShort) {
         public Size {
@@ -90,7 +89,7 @@ public final class MembersRun {
         this.load = new DefaultClientLoad(cluster.addresses(), size.rate(), plan.seed());
     }
 
-    /** Runs it; otherwise as {@link FaultRun#run}. The faults of the plan are not used. */
+    /** Runs the scenario, like {@link FaultRun#run}. Ignores the fault counts of the plan. */
     public static Report run(FaultPlan plan, Size size, Consumer<String> progress) {
         MembersRun run = new MembersRun(plan, size, progress);
         return Stage.clearingUp(plan, run::close, () -> {
@@ -115,7 +114,7 @@ public final class MembersRun {
         return new Report(violations, List.of(), counts);
     }
 
-    /** All that is done while the load goes on. */
+    /** Performs all cluster operations while the workload runs, and returns the backup taken. */
     private SourceBackup operate() {
         changeMembers();
         SourceBackup backup = backUp();
@@ -134,7 +133,7 @@ public final class MembersRun {
         }
     }
 
-    /** What the cluster, and those who used it, have to say. */
+    /** Adds the violations and statistics of the workload and the cluster to the report. */
     private void tell() {
         violations.addAll(load.violations());
         violations.addAll(leases.violations());
@@ -185,7 +184,7 @@ public final class MembersRun {
         return backup;
     }
 
-    /** How many nodes were restored. */
+    /** Checks that corruption of the backup is detected, restores it to new clusters, and returns the number of restored nodes. */
     private int restore(SourceBackup backup) {
         progress.accept("flipping bits of the backup");
         BackupDamage damage = BackupDamage.of(backup.file(), random);
@@ -252,7 +251,7 @@ public final class MembersRun {
 
     private void examine() {
         progress.accept("letting the last requests end, and a TTL pass");
-        elapse(TTL.plusSeconds(1)); // a lease not renewed because of the last change lapses by now
+        elapse(TTL.plusSeconds(1)); // a lease whose renewal was lost in the last change expires by then
         if (!Waiting.until(load::stop)) {
             violations.add(new Violation("Availability", "requests never end"));
         }

@@ -40,8 +40,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does all kinds of operations on a few instances that others do them on too, at some nodes, sick or not, one at a time, and records
- * them. What it asks for is often refused: leases that are not its own any more, revisions that have moved.
+ * A sequential client that performs random operations on a few contended instances, through healthy and faulty nodes, and records them in
+ * the history. Many are rejected by design, because another client has replaced the lease or changed the revision.
  */
 final class MixedClient {
     private static final int INSTANCES = 3;
@@ -52,7 +52,7 @@ final class MixedClient {
     private static final Duration SHORT = Duration.ofMillis(400);
     private static final Duration LONG = Duration.ofMillis(1_500);
 
-    /** Refusals that the state does not remember: another attempt of the same request may fare otherwise. */
+    /** The rejections that are not stored for deduplication, so that another attempt of the same request may have a different result. */
     private static final List<String> PASSING =
             List.of("DEADLINE_PASSED", "TOO_MANY_REQUESTS_REMEMBERED", "FEATURE_LEVEL_TOO_LOW", "REQUEST_TOO_OLD");
 
@@ -71,7 +71,9 @@ final class MixedClient {
     private int values;
     private volatile boolean stopping;
 
-    /** @param maxThink the longest time between an answer and the next question */
+    /**
+     * @param maxThink the maximum think time between a response and the next request
+     */
     MixedClient(
             int number,
             List<NodeCalls> nodes,
@@ -87,7 +89,7 @@ final class MixedClient {
         this.random = random;
     }
 
-    /** Begins no more operations. */
+    /** Stops the client after its current operation. */
     void stop() {
         stopping = true;
     }
@@ -183,7 +185,7 @@ final class MixedClient {
             return;
         }
         RenewRequest request = RenewRequest.newBuilder().addAllLeaseIds(ids).build();
-        // Once only: a renewal has no id by which a second attempt could be told from a second renewal.
+        // Never retried: a renewal has no request id, so a retry would be indistinguishable from a second renewal.
         perform(
                 RegistrationServiceGrpc.getRenewMethod(),
                 request,
@@ -300,7 +302,7 @@ final class MixedClient {
                 .build();
     }
 
-    /** Makes one request, attempt after attempt, and records what came of it; null unless it was granted. */
+    /** Sends a request with retries and records its outcome. Returns the response, or null if the request did not succeed. */
     private <Q extends Message, R extends Message> @Nullable R perform(
             MethodDescriptor<Q, R> method,
             Q request,
@@ -341,7 +343,10 @@ final class MixedClient {
         }
     }
 
-    /** A refusal by the state names its place; one that is not remembered counts only if no other attempt may be under way. */
+    /**
+     * Returns true if an error is a definite rejection by the state machine, which carries a log index. A transient rejection only counts
+     * if no earlier attempt may still be applied.
+     */
     private static boolean isAnswer(String reason, Map<String, String> details, boolean open) {
         return details.containsKey("log_index")
                 && !reason.equals("REQUEST_TOO_OLD")

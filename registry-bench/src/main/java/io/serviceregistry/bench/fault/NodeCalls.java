@@ -33,7 +33,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Calls to one node and no other, over a connection of its own: no retries, no second node. Thread-safe. */
+/** A gRPC client for exactly one node, with its own connection and without retries or failover. Thread-safe. */
 final class NodeCalls implements AutoCloseable {
     private static final Duration LOOK = Duration.ofSeconds(20);
 
@@ -41,7 +41,7 @@ final class NodeCalls implements AutoCloseable {
     private final ManagedChannel channel;
     private final Channel withToken;
 
-    /** Calls to a node; their answers are handled on {@code executor}. */
+    /** Creates a client for a node. Response callbacks run on {@code executor}. */
     NodeCalls(String node, String address, Credentials credentials, Executor executor) {
         this(node, Channels.to(address, credentials.with("")).executor(executor).build(), credentials.token());
     }
@@ -53,17 +53,17 @@ final class NodeCalls implements AutoCloseable {
                 channel, Credentials.NONE.with(token).bearer());
     }
 
-    /** Calls with another token, over the same connection. */
+    /** Returns a client that shares this connection, but sends a different token. */
     NodeCalls with(String token) {
         return new NodeCalls(node, channel, token);
     }
 
-    /** The node's id. */
+    /** Returns the id of the node. */
     String node() {
         return node;
     }
 
-    /** Makes a call; completes exceptionally with a {@link StatusRuntimeException}. */
+    /** Makes a unary call. On failure, the future completes with a {@link StatusRuntimeException}. */
     <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, Duration deadline) {
         CompletableFuture<R> answer = new CompletableFuture<>();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS);
@@ -84,15 +84,15 @@ final class NodeCalls implements AutoCloseable {
         return answer;
     }
 
-    /** Begins a call of any form. */
+    /** Creates a unary or streaming call. */
     <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         if (channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff(); // the load is paced already: a node that is back is asked again at once
+            channel.resetConnectBackoff(); // the workload is paced, so reconnect without backoff
         }
         return withToken.newCall(method, options);
     }
 
-    /** The instances of services as the node holds them, lapsed ones included. */
+    /** Returns the instances of the services from the node's local state, including expired ones. */
     Map<InstanceKey, Instance> held(Collection<String> services) {
         Map<InstanceKey, Instance> held = new HashMap<>();
         for (String service : services) {
@@ -110,12 +110,12 @@ final class NodeCalls implements AutoCloseable {
         return held;
     }
 
-    /** Whether a node said of a failed write that it has no effect; otherwise it may have one, now or later. */
+    /** Returns true if the node reported that a failed write was not applied. Otherwise the write may take effect, now or later. */
     static boolean isSaidNotToBeApplied(Throwable failure) {
         return "not_applied".equals(detailsOf(failure).get("outcome"));
     }
 
-    /** The reason of a failure that a node gave; its gRPC code when there is none. */
+    /** Returns the error reason that the node reported, or the gRPC status code if there is none. */
     static String reasonOf(Throwable failure) {
         return errorInfo(failure)
                 .map(ErrorInfo::getReason)
@@ -124,12 +124,12 @@ final class NodeCalls implements AutoCloseable {
                         : String.valueOf(cause(failure)));
     }
 
-    /** What a node said of a failure beside its reason; nothing when the node did not give it. */
+    /** Returns the metadata that the node attached to an error, or an empty map if the error did not come from the node. */
     static Map<String, String> detailsOf(Throwable failure) {
         return errorInfo(failure).map(ErrorInfo::getMetadataMap).orElse(Map.of());
     }
 
-    /** Whether the node itself gave this failure, and so had taken the call in. */
+    /** Returns true if the error came from the node itself, which proves that the node received the call. */
     static boolean isNodesAnswer(Throwable failure) {
         return errorInfo(failure).isPresent();
     }

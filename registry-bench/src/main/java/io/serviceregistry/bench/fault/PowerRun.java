@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** Cuts the power of all nodes at once, while they write entries of several sectors. */
+/** The {@code power} scenario: cuts the power of all nodes at once, while they write log entries that span several sectors. */
 final class PowerRun implements StorageRun.Faults {
-    /** Acknowledged writes of all sizes between the recovery and the next cut. */
+    /** The minimum number of acknowledged writes, of any size, between a recovery and the next power cut. */
     private static final int MIN_WRITES = 8;
 
     private static final int MAX_WRITES = 24;
@@ -41,7 +41,7 @@ final class PowerRun implements StorageRun.Faults {
         progress.accept(number + " of " + cuts + ": power cut of all nodes");
         PowerCuts.cut(cluster, cluster.nodes(), random);
         load.writeLargeEntries(false);
-        load.suspend(true); // refused connections would take CPU time from the starting nodes
+        load.suspend(true); // connection attempts would take CPU time from the starting nodes
         cluster.nodes().forEach(cluster::restart);
         Waiting.until(Duration.ofSeconds(30), () -> cluster.leader().isPresent());
         load.suspend(false);

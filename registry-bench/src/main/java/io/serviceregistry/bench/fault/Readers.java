@@ -18,14 +18,13 @@ import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 
 /**
- * Reads what the clients write from one node, linearizably, many at a time and some with deadlines longer than a pause: when
- * the node stops in its tracks, some reads are inside it and more wait at its door. Confined to one thread; the answers
- * come on others.
+ * Sends many concurrent linearizable reads of the workload's services to one node, some with deadlines that outlast most pauses. When the
+ * node is paused, some reads are therefore in progress and more are queued. Confined to one thread; responses arrive on others.
  */
 final class Readers {
-    private static final int MAX_OUTSTANDING = 600; // below the calls that a node permits on a connection
+    private static final int MAX_OUTSTANDING = 600; // below the node's limit of calls per connection
     private static final Duration SHORT = Duration.ofMillis(500);
-    private static final Duration LONG = Duration.ofSeconds(7); // longer than any pause
+    private static final Duration LONG = Duration.ofSeconds(7); // longer than most pauses
     private static final int PAGE = 1_000;
 
     private final NodeCalls calls;
@@ -41,19 +40,19 @@ final class Readers {
         this.random = random;
     }
 
-    /** Sends a read, unless too many are unanswered. */
+    /** Sends one read, unless too many are in flight. */
     void read() {
         read(random.nextInt(4) == 0 ? LONG : SHORT);
     }
 
-    /** Sends many reads at once, which wait for longer than a pause. */
+    /** Sends many reads at once, all with the long deadline. */
     void burst(int count) {
         for (int i = 0; i < count; i++) {
             read(LONG);
         }
     }
 
-    /** True when no read is unanswered. */
+    /** Returns true if no read is in flight. */
     boolean isIdle() {
         return room.availablePermits() == MAX_OUTSTANDING;
     }
@@ -88,7 +87,7 @@ final class Readers {
                 });
     }
 
-    /** Reads all that the node holds, once it has applied all that was answered: so its own state is judged as well. */
+    /** Reads every service from the node at or after the last acknowledged revision, so that the checkers also verify its local state. */
     void readEverything() {
         ReadOptions latest = ReadOptions.newBuilder()
                 .setConsistency(Consistency.CONSISTENCY_AT_LEAST)

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * {@link MixedClient}s, some at all nodes and some at one node each, {@link Readers} on every node and three watches of everything,
- * recorded into one history; in the end all judges look at it, with the logs of the nodes.
+ * The part of the workload that is recorded in the history: {@link MixedClient}s that use all nodes or one node each, {@link Readers} on
+ * every node, and three watches of all services. At the end, the checkers verify the history against the nodes' Raft logs.
  */
 final class RecordedLoad implements AutoCloseable {
     private static final int CLIENTS = 12;
@@ -39,7 +39,7 @@ final class RecordedLoad implements AutoCloseable {
     private static final Duration THINK_AT_A_NODE = Duration.ofMillis(80);
     private static final Duration READ = Duration.ofMillis(25);
     private static final Duration LIGHT_READ = Duration.ofMillis(100);
-    private static final long STREAM_MILLIS = 90; // a signal takes some ten to arrive
+    private static final long STREAM_MILLIS = 90; // a signal takes tens of milliseconds to arrive
     private static final long STREAM_STEP_MILLIS = 3;
     private static final int STREAM_READS = 2;
     private static final int BASELINE_WRITES = 5;
@@ -69,10 +69,10 @@ final class RecordedLoad implements AutoCloseable {
     private volatile boolean suspended;
 
     /**
-     * A load that has not begun.
+     * Creates the workload without starting it.
      *
-     * @param connect makes a connection to a node
-     * @param sick the nodes that a fault is aimed at right now
+     * @param connect opens a connection to the node with the given id
+     * @param sick the live set of nodes that are currently affected by a fault
      */
     RecordedLoad(
             FaultPlan plan,
@@ -127,7 +127,7 @@ final class RecordedLoad implements AutoCloseable {
         clients.add(new MixedClient(clients.size() + 1, nodes, services, maxThink, history, seeds.split()));
     }
 
-    /** Begins. */
+    /** Starts the clients, readers and watches. */
     void start() {
         clients.forEach(client -> threads.execute(() -> client.run(() -> !suspended)));
         tokens.ifPresent(threads::execute);
@@ -180,17 +180,17 @@ final class RecordedLoad implements AutoCloseable {
         return directory;
     }
 
-    /** What is recorded, and how far it is. */
+    /** Returns the recorder, which also tracks the progress of the clients. */
     Recorder history() {
         return history;
     }
 
-    /** Sends many reads to a node at once, which it may answer whenever it can. */
+    /** Sends a burst of reads with a long deadline to a node. */
     void burst(String node, int reads) {
         readTimer.execute(() -> readersOf(node).burst(reads));
     }
 
-    /** Sends reads to a node in such a dense stream, for a moment, that some are inside it whatever happens meanwhile. */
+    /** Sends a dense stream of reads to a node for 90 ms, so that some are in progress when a fault hits. */
     void stream(String node) {
         for (long at = 0; at < STREAM_MILLIS; at += STREAM_STEP_MILLIS) {
             var unused = readTimer.schedule(() -> readersOf(node).burst(STREAM_READS), at, TimeUnit.MILLISECONDS);
@@ -205,7 +205,7 @@ final class RecordedLoad implements AutoCloseable {
         return ofNode;
     }
 
-    /** Waits until each node has answered some writes and some reads from now on; false when that fails. */
+    /** Waits until every node has served a few more writes and reads. Returns false on timeout. */
     boolean awaitProgress() {
         Map<String, Long> writes = new LinkedHashMap<>();
         Map<String, Long> reads = new LinkedHashMap<>();
@@ -218,7 +218,7 @@ final class RecordedLoad implements AutoCloseable {
                         && history.readsThrough(node) >= reads.getOrDefault(node, 0L)));
     }
 
-    /** Ends clients and readers, once what is under way has ended; the watches go on. */
+    /** Stops the clients and readers, and waits for their in-flight requests. The watches keep running. */
     void finish() {
         stopAsking();
         if (!Waiting.until(
@@ -236,12 +236,12 @@ final class RecordedLoad implements AutoCloseable {
         readTimer.shutdown();
     }
 
-    /** Has the judges see what each node holds in the end. */
+    /** Reads the final state of every node into the history, so that the checkers verify it. */
     void readEverything() {
         readers.values().forEach(Readers::readEverything);
     }
 
-    /** What is wrong so far, as far as it can be told while the nodes run. */
+    /** Returns the real-time order violations in the history so far, which can be checked while the nodes are running. */
     List<Violation> contradictions() {
         try {
             history.flush();
@@ -251,7 +251,7 @@ final class RecordedLoad implements AutoCloseable {
         }
     }
 
-    /** Ends it, then the nodes, and adds to a report what the judges say of the recording. */
+    /** Stops the workload and the nodes, exports the Raft logs, runs the checkers, and returns the report with their results added. */
     Report judge(RegistryCluster nodes, Report report) {
         finish();
         close();
@@ -270,7 +270,7 @@ final class RecordedLoad implements AutoCloseable {
             HistoryCheck.Result result = CheckCommand.check(directory);
             counts.putAll(result.counts());
             violations.addAll(result.violations());
-            // No promise was seen broken; but nobody is to take it for judged either.
+            // An undecided check is not a violation, but is listed as skipped so that it does not count as passed.
             List<String> skipped = new ArrayList<>(report.skipped());
             httpWriters.ifPresent(writers -> {
                 violations.addAll(writers.violations());
@@ -283,7 +283,7 @@ final class RecordedLoad implements AutoCloseable {
         }
     }
 
-    /** Asks nothing more and records nothing more. Any number of times. */
+    /** Stops sending requests and closes the history file. Idempotent. */
     @Override
     public void close() {
         stopAsking();

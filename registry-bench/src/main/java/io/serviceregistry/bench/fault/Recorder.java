@@ -23,11 +23,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Takes down what clients do and hear, for the judges of a run, and knows how far the clients have come. Thread-safe.
- */
+/** Records the requests and responses of the clients in a history file for the checkers, and tracks the clients' progress. Thread-safe. */
 final class Recorder implements Closeable {
-    /** Details of a refusal, of which each has one at most. */
+    /** The error metadata keys that hold the numeric detail of a rejection. A rejection has at most one of them. */
     private static final List<String> DETAILS =
             List.of("lease_id", "modified_revision", "limit", "required_level", "not_after_millis");
 
@@ -42,7 +40,9 @@ final class Recorder implements Closeable {
     private long lastRevision;
     private long lastWriteCallNanos = Long.MIN_VALUE;
 
-    /** @param sick the nodes that a fault is aimed at right now */
+    /**
+     * @param sick the live set of nodes that are currently affected by a fault
+     */
     Recorder(Path file, Set<String> sick) {
         this.sick = sick;
         try {
@@ -53,12 +53,12 @@ final class Recorder implements Closeable {
         }
     }
 
-    /** The time of the recording. */
+    /** Returns the nanoseconds since the recording started. */
     long nanos() {
         return history.nanos();
     }
 
-    /** An operation was granted. */
+    /** Records a successful operation. */
     void granted(Operation.Builder operation, ResponseHeader header, Message response) {
         if (header.hasAgeMillis()) {
             operation.setAgeMillis(header.getAgeMillis());
@@ -72,7 +72,7 @@ final class Recorder implements Closeable {
                 .setResponse(response.toByteString()));
     }
 
-    /** The state refused an operation, which has its reason already. */
+    /** Records an operation that the state machine rejected. The caller must already have set its reason. */
     void refused(Operation.Builder operation, Map<String, String> details) {
         if (details.containsKey("age_millis")) {
             operation.setAgeMillis(number(details, "age_millis"));
@@ -93,13 +93,13 @@ final class Recorder implements Closeable {
         return Long.parseLong(details.getOrDefault(name, "0"));
     }
 
-    /** An operation has ended, with the outcome that it has. */
+    /** Records a finished operation. The caller must already have set its outcome. */
     void ended(Operation.Builder operation) {
         history.add(operation.setReturnNanos(nanos()));
         count(operation);
     }
 
-    /** Something that was done with a token has ended; without a failure it has succeeded. */
+    /** Records a finished call that used or revoked a token. A null {@code failure} means success. */
     void used(TokenUse.Builder use, @Nullable Throwable failure) {
         history.add(use.setReturnNanos(nanos()).setReason(failure == null ? "" : NodeCalls.reasonOf(failure)));
     }
@@ -119,7 +119,7 @@ final class Recorder implements Closeable {
         }
     }
 
-    /** Takes down what a watch is told. */
+    /** Returns a listener that records the streams and responses of a watch. */
     Watcher.Reader watch(int number) {
         return new Watcher.Reader() {
             private WatchPiece.Builder piece(String node) {
@@ -143,37 +143,37 @@ final class Recorder implements Closeable {
         };
     }
 
-    /** Counts an attempt that failed, by its reason. */
+    /** Counts a failed attempt by its kind and reason. */
     synchronized void failed(String kind, String reason) {
         failures.merge(kind + ' ' + reason, 1L, Long::sum);
     }
 
-    /** How many writes a node has answered. */
+    /** Returns the number of writes that a node has completed, including definite rejections. */
     synchronized long writesThrough(String node) {
         return writesThrough.getOrDefault(node, 0L);
     }
 
-    /** How many reads a node has answered. */
+    /** Returns the number of reads that a node has completed. */
     synchronized long readsThrough(String node) {
         return readsThrough.getOrDefault(node, 0L);
     }
 
-    /** When the answered write that was called last was called. */
+    /** Returns the latest call time of any completed write. */
     synchronized long lastWriteCallNanos() {
         return lastWriteCallNanos;
     }
 
-    /** The highest log index that any answer told of. */
+    /** Returns the highest log index in any response. */
     synchronized long lastLogIndex() {
         return lastLogIndex;
     }
 
-    /** The highest revision that any answer told of. */
+    /** Returns the highest revision in any response. */
     synchronized long lastRevision() {
         return lastRevision;
     }
 
-    /** What came of it, for people. */
+    /** Returns the operation statistics for the report. */
     synchronized Map<String, String> counts() {
         Map<String, String> counts = new LinkedHashMap<>();
         counts.put("writes answered", count(Outcome.OUTCOME_OK));

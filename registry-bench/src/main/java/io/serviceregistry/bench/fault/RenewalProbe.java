@@ -17,7 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Renews one living lease twenty times a second, at the nodes in turn, and measures how long that takes. */
+/** Renews one lease twenty times per second, round-robin over the nodes, and measures the renewal latency. */
 final class RenewalProbe implements AutoCloseable {
     private static final Duration TTL = Duration.ofSeconds(30);
     private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -25,12 +25,12 @@ final class RenewalProbe implements AutoCloseable {
 
     private final List<NodeCalls> nodes;
     private final RenewRequest request;
-    private Latency renewals = new Latency("renewals"); // guarded by this, as are others
+    private Latency renewals = new Latency("renewals"); // all statistics are guarded by this
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private int turn;
     private final SortedMap<String, Integer> others = new TreeMap<>();
 
-    /** Registers the lease and begins. */
+    /** Registers the lease and starts renewing it. */
     RenewalProbe(List<NodeCalls> nodes, RegistryClient client) {
         this.nodes = nodes;
         GrantedLease lease =
@@ -56,18 +56,18 @@ final class RenewalProbe implements AutoCloseable {
         }
     }
 
-    /** From now on it is measured. */
+    /** Discards the statistics collected so far. */
     synchronized void beginToMeasure() {
         renewals = new Latency("renewals");
         others.clear();
     }
 
-    /** How long those that renewed the lease took. */
+    /** Returns the latency of the successful renewals. */
     synchronized Latency took() {
         return renewals;
     }
 
-    /** What the others came to, and how many of them. */
+    /** Returns the number of renewals with any status other than RENEWED, by status or error reason. */
     synchronized SortedMap<String, Integer> others() {
         return new TreeMap<>(others);
     }

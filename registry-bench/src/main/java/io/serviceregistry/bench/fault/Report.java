@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a run ended.
+ * The result of a robustness test run.
  *
- * @param violations none means clean
- * @param skipped what was asked for and not done, with the reason; none means nothing
- * @param counts what was done, for people, in the order to show it
+ * @param violations the violated guarantees; empty if the run is clean
+ * @param skipped the requested faults and checks that were not carried out, each with the reason
+ * @param counts human-readable statistics, in display order
  */
 public record Report(List<Violation> violations, List<String> skipped, Map<String, String> counts) {
     private static final int SHOWN = 20;
@@ -22,12 +22,12 @@ public record Report(List<Violation> violations, List<String> skipped, Map<Strin
         counts = new LinkedHashMap<>(counts);
     }
 
-    /** True when nothing is wrong. */
+    /** Returns true if the run found no violation. */
     public boolean isClean() {
         return violations.isEmpty();
     }
 
-    /** The figures of the load, put into a table that already tells of the faults. */
+    /** Returns the given fault statistics, followed by those of the workload and the cluster. */
     static Map<String, String> withLoad(Map<String, String> faults, LoadedCluster cluster) {
         Map<String, String> counts = new LinkedHashMap<>(faults);
         counts.put("terms with a leader", Integer.toString(cluster.watch().termsLed()));
@@ -54,7 +54,7 @@ public record Report(List<Violation> violations, List<String> skipped, Map<Strin
         return counts;
     }
 
-    /** The whole of it, as lines for people. */
+    /** Formats the report for the terminal, ending with the verdict. */
     public String text() {
         StringBuilder text = new StringBuilder();
         int width = counts.keySet().stream().mapToInt(String::length).max().orElse(0);

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A new cluster that begins with a backup, each node restored by itself: every one of them holds what the source held at the
- * revision of the backup, and all have one digest.
+ * Restores each node of a new cluster from a backup, and checks that every node has the source cluster's instances at the backup's
+ * revision, and that the state digests match.
  */
 final class RestoredCluster implements AutoCloseable {
     private static final String CLUSTER_ID = "restored";
@@ -24,7 +24,7 @@ final class RestoredCluster implements AutoCloseable {
     private final ChangingCluster cluster;
     private final List<Violation> violations = new ArrayList<>();
 
-    /** Plans one of so many nodes, in a directory of its own. */
+    /** Configures a cluster of the given size in its own directory, without starting it. */
     RestoredCluster(FaultPlan plan, SourceBackup backup, int nodes) {
         this.backup = backup;
         Path directory = plan.directory().resolve("restored-" + nodes);
@@ -32,7 +32,7 @@ final class RestoredCluster implements AutoCloseable {
         this.cluster = new ChangingCluster(planned);
     }
 
-    /** Restores, starts and examines it; what is not as it was. */
+    /** Restores and starts the nodes, compares them with the source cluster, and returns the violations. */
     List<Violation> examine() {
         for (String node : planned.ids()) {
             int exitCode = planned.restore(node, backup.file());
@@ -73,7 +73,9 @@ final class RestoredCluster implements AutoCloseable {
         violations.add(new Violation("BackupIsTheState", what.replace('\n', ' ')));
     }
 
-    /** What a restore keeps: points of time move, and leases begin anew. */
+    /**
+     * Reduces instances to the fields that a restore preserves. Timestamps are shifted and lease deadlines restart, so both are omitted.
+     */
     private static Map<InstanceKey, Instance> kept(Iterable<Instance> instances) {
         Map<InstanceKey, Instance> kept = new HashMap<>();
         for (Instance instance : instances) {

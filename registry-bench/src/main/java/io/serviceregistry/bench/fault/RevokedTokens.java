@@ -27,12 +27,12 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * One token after another is granted and revoked. Each is used on every node, the sick ones included: before its revocation, beside
- * it, and at once after it. Runs on one thread; {@link #stop} is called by another.
+ * Grants and revokes one token after another. Uses each token on every node, including faulty ones, before, during and immediately after
+ * its revocation. Runs on one thread; {@link #stop} is called by another.
  */
 final class RevokedTokens implements Runnable {
     private static final String SERVICE = "revoked";
-    private static final Duration DEADLINE = Duration.ofSeconds(7); // longer than any pause
+    private static final Duration DEADLINE = Duration.ofSeconds(7); // longer than most pauses
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
     private static final Duration REST = Duration.ofMillis(200);
 
@@ -43,7 +43,9 @@ final class RevokedTokens implements Runnable {
     private long leaseId;
     private volatile boolean stopping;
 
-    /** @param operator a token that may grant */
+    /**
+     * @param operator a token with permission to grant and revoke tokens
+     */
     RevokedTokens(List<NodeCalls> nodes, String operator, Recorder history, RandomGenerator random) {
         this.nodes = nodes;
         this.operator = operator;
@@ -76,7 +78,7 @@ final class RevokedTokens implements Runnable {
         stopping = true;
     }
 
-    /** Asks as the operator, at any node, until it succeeds or the run ends. */
+    /** Repeats a call with the operator's token on random nodes, until it succeeds or the workload is stopped. */
     private void insist(Function<NodeCalls, CompletableFuture<?>> call) {
         while (!stopping) {
             try {
@@ -118,7 +120,7 @@ final class RevokedTokens implements Runnable {
         return call.whenComplete((answer, failure) -> history.used(use, failure));
     }
 
-    /** With a deadline, so that a watch which no node ends is recorded too. */
+    /** Opens a watch with the token. It has a deadline, so that it is recorded even if the node never closes it. */
     private void watch(Token token, NodeCalls node) {
         TokenUse.Builder use = begin(token, Kind.KIND_WATCH, node);
         ClientCalls.asyncServerStreamingCall(

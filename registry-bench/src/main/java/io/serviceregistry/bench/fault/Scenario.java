@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What {@link FaultRun} does to a cluster under load.
+ * The faults that a robustness test injects into a cluster under load.
  *
- * @param kinds of faults, each as often as any other; one that is named twice, twice as often
- * @param faults how many in all
- * @param atLeader whether all are aimed at the leader, which is asked for reads all the while; otherwise at any node
- * @param inCompany whether some have another beside them at the same time
+ * @param kinds the fault types, which are injected equally often; a type that is listed twice is injected twice as often
+ * @param faults the total number of faults
+ * @param atLeader whether every fault hits the leader, which then receives bursts of reads; otherwise any node can be hit
+ * @param inCompany whether two faults may be active at the same time
  */
 public record Scenario(List<Kind> kinds, int faults, boolean atLeader, boolean inCompany) {
-    /** Makes one, and with it what its faults need around the nodes. */
+    /** Creates a fault schedule, and adds the network, clocks or disks that its faults need to the environment. */
     interface Recipe {
         Scenario in(Surroundings around);
     }
@@ -36,7 +36,7 @@ public record Scenario(List<Kind> kinds, int faults, boolean atLeader, boolean i
         }
     }
 
-    /** The leader killed, paused and cut off, as often as the plan says. */
+    /** Returns a schedule that kills, pauses and partitions the leader as often as the plan specifies. */
     static Recipe leader(FaultPlan plan) {
         return around -> {
             List<Kind> kinds = new ArrayList<>(Collections.nCopies(plan.kills(), ProcessFaults.KILL));
@@ -49,17 +49,19 @@ public record Scenario(List<Kind> kinds, int faults, boolean atLeader, boolean i
         };
     }
 
-    /** None, for a run that does other things. */
+    /** Returns an empty schedule, for a scenario that injects its own faults. */
     static Recipe none() {
         return around -> new Scenario(List.of(), 0, false, false);
     }
 
-    /** All nodes down for three times the longest TTL. */
+    /** Returns a schedule that takes all nodes down once, for three times the longest TTL. */
     static Recipe outage() {
         return around -> new Scenario(List.of(ProcessFaults.OUTAGE), 1, false, false);
     }
 
-    /** Disks whose power can be cut. {@link FaultRun} injects the partial cuts; {@link PowerRun} cuts all nodes instead. */
+    /**
+     * Returns a schedule of partial power cuts, and sets up the disks for them. {@code PowerRun} uses the same disks, but cuts all nodes.
+     */
     static Recipe power(int cuts) {
         return around -> {
             boolean possible = around.has(cuts + " power cuts", PowerDisks.missing());
@@ -70,7 +72,7 @@ public record Scenario(List<Kind> kinds, int faults, boolean atLeader, boolean i
         };
     }
 
-    /** A network that can be partitioned, for {@link DamageRun}. */
+    /** Returns an empty schedule with a network that can be partitioned, for {@code DamageRun}. */
     static Recipe damage(int faults) {
         return around -> {
             if (around.has("partitions", NetworkNamespaces.missing())) {
@@ -80,7 +82,7 @@ public record Scenario(List<Kind> kinds, int faults, boolean atLeader, boolean i
         };
     }
 
-    /** So many faults of every kind that this machine can do. */
+    /** Returns a schedule of {@code faults} faults, drawn from all types that this machine supports. */
     static Recipe storm(FaultPlan plan, int faults) {
         return around -> {
             List<Kind> kinds = new ArrayList<>(ProcessFaults.ALL);

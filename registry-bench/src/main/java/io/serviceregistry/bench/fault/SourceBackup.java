@@ -18,22 +18,23 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A backup that a node gave while everything went on.
+ * A backup taken from a cluster under load, with the state that restoring it must produce.
  *
- * @param file the file, whole
- * @param summary what it says of itself; the node's digest at its log index was seen, and is to be found in the checker
- * @param content what the registry held at its revision, as a watch was told
- * @param attempts so many were taken: all but the last between two looks at the digests, or within changes told as one
+ * @param file the complete backup file
+ * @param summary the backup's metadata; the digest checker has a node's digest at the same log index
+ * @param content the instances at the backup's revision, as delivered by a watch
+ * @param attempts the number of backups taken; the earlier ones fell between two digest polls, or inside a coalesced watch step
  */
 record SourceBackup(Path file, BackupSummary summary, Map<InstanceKey, Instance> content, int attempts) {
     private static final int ATTEMPTS = 60;
     private static final Duration LATEST_LOOK = Duration.ofMillis(500);
 
     /**
-     * Backs up until the source is known to the byte: its digest at that log index, and its content at that revision.
+     * Takes backups until one can be verified exactly: the cluster's digest at its log index and the instances at its revision are both
+     * known.
      *
-     * @param address of the node that gives it
-     * @param digests what the nodes say all the while; is told what the backup says
+     * @param address the address of the node to back up
+     * @param digests the checker that collects the nodes' digests; the backup's digest is added to it
      */
     static SourceBackup take(String address, Path file, DigestChecker digests, Random random) {
         try (RegistryClient client = RegistryClient.builder()

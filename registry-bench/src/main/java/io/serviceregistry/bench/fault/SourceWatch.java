@@ -16,14 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** What a node held at any revision from now on: a watch of everything that writes down what it is told. Used by one thread. */
+/** An unfiltered watch that records its events, so that a node's instances can be reconstructed at any later revision. Not thread-safe. */
 final class SourceWatch implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final NodeCalls node;
     private final ToldSteps told = new ToldSteps(new ConcurrentHashMap<>());
     private final Watcher watcher;
 
-    /** Watches the node at an address. */
+    /** Starts watching the node at the given address. */
     SourceWatch(String address, Random random) {
         node = new NodeCalls("source", address, Credentials.NONE, timer);
         WatchRequest everything = WatchRequest.newBuilder()
@@ -33,12 +33,15 @@ final class SourceWatch implements AutoCloseable {
         watcher.open();
     }
 
-    /** True when it was told of everything up to this revision; of 0, when it was told of anything. */
+    /** Returns true if the watch has synced and has received all events up to {@code revision}. */
     boolean hasCome(long revision) {
         return watcher.position() > 0 && watcher.position() >= revision;
     }
 
-    /** What there was at a revision that it has come to; empty when changes before and after it were told as one. */
+    /**
+     * Returns the instances at a revision that the watch has reached, or empty if that revision was skipped by a coalesced step or a
+     * resync.
+     */
     Optional<Map<InstanceKey, Instance>> at(long revision) {
         Map<InstanceKey, Instance> content = new HashMap<>();
         for (WatchStep step : told.steps()) {

@@ -6,15 +6,15 @@ import java.nio.file.Files;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** Sets up a cluster under load, lets something be done on it, and clears up whatever happens: on an interrupt too. */
+/** Sets up a cluster under load, runs a scenario on it, and always cleans up, even if the JVM is interrupted by a signal. */
 final class Stage {
     private Stage() {}
 
     /**
-     * Does it all.
+     * Starts the cluster and the workload, runs a scenario, checks the history, and cleans up.
      *
-     * @param recipe of what is done, which says what the nodes need around them
-     * @param play what is done on the cluster once it serves
+     * @param recipe creates the fault schedule, and sets up the environment that it needs
+     * @param play the scenario, which runs once the cluster is healthy
      */
     static Report with(
             FaultPlan plan,
@@ -33,12 +33,12 @@ final class Stage {
         });
     }
 
-    /** What is done in the directory of a plan. */
+    /** The body of a scenario, which produces its report. */
     interface Play {
         Report run() throws IOException;
     }
 
-    /** Does something in the directory of a plan, and clears up afterwards, or at an interrupt. */
+    /** Creates the plan's directory and runs a scenario. Runs the cleanup afterwards, or from a shutdown hook if the JVM exits first. */
     static Report clearingUp(FaultPlan plan, Runnable clearUp, Play play) {
         Thread atInterrupt = new Thread(clearUp, "interrupt");
         Runtime.getRuntime().addShutdownHook(atInterrupt);
@@ -57,7 +57,7 @@ final class Stage {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The process ends already: the hook is what clears up.
+            // The JVM is already shutting down, and the hook performs the cleanup.
         }
     }
 }

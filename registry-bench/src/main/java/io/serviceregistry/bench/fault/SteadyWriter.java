@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An application that writes all the time, one write after another, by the client library with nothing set but the addresses of
- * all nodes. It tells how long it was without an acknowledgement.
+ * A client with default settings and the addresses of all nodes that writes continuously, one request at a time. Measures the longest gap
+ * between two acknowledgements.
  */
 final class SteadyWriter implements AutoCloseable {
     private static final int KEYS = 20;
@@ -27,7 +27,7 @@ final class SteadyWriter implements AutoCloseable {
     private long lastAckedCallNanos;
     private long longestNanos;
 
-    /** Begins to write. */
+    /** Starts writing on a background thread. */
     SteadyWriter(String service, List<String> addresses) {
         this.service = service;
         this.client =
@@ -63,17 +63,17 @@ final class SteadyWriter implements AutoCloseable {
         failed++;
     }
 
-    /** From now on gaps count: the one that is open does from its beginning. */
+    /** Resets the longest gap. The gap that is currently open will count in full. */
     synchronized void beginToMeasure() {
         longestNanos = 0;
     }
 
-    /** The longest time between two acknowledged writes that ended since measuring began, in nanoseconds. */
+    /** Returns the longest time between two consecutive acknowledgements since the last reset, in nanoseconds. */
     synchronized long longestNanos() {
         return longestNanos;
     }
 
-    /** When the acknowledged write that was called last was called. */
+    /** Returns the call time of the latest acknowledged write. */
     synchronized long lastAckedCallNanos() {
         return lastAckedCallNanos;
     }
@@ -82,7 +82,7 @@ final class SteadyWriter implements AutoCloseable {
         return acknowledged;
     }
 
-    /** How many writes the library gave up. */
+    /** Returns the number of writes that failed despite the client library's retries. */
     synchronized long failures() {
         return failed;
     }

@@ -16,11 +16,11 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Runs storage faults one after another on a cluster under load, and waits after each until the cluster has healed by itself.
+ * Injects storage faults into a cluster under load one at a time, and waits after each until the cluster has recovered on its own.
  *
- * <p>Nodes take snapshots and purge their logs every few seconds. That keeps restarts fast in a long run, and exposes both to the
- * faults. A {@link LogArchive} keeps the purged entries for the checkers. The load is light, so that nodes that have just started can
- * serve it, and has no lease holders, which need seconds of calm before and after the faults.
+ * <p>Nodes take snapshots and purge their logs every few seconds. That keeps restarts fast in a long run, and exposes both to the faults. A
+ * {@link LogArchive} keeps the purged entries for the checkers. The workload is light, so that nodes that have just started can serve it.
+ * It has no lease-renewing clients, which need several fault-free seconds before and after the faults.
  */
 final class StorageRun {
     private static final String SETTINGS = """
@@ -30,12 +30,12 @@ final class StorageRun {
           log-segment-size: 2MB
         """;
 
-    /** Far less than the time in which the load writes the preserved entries. */
+    /** The interval between copies to the log archive. It is far shorter than the time until the nodes purge a new entry. */
     private static final long ARCHIVE_INTERVAL_MILLIS = 250;
 
-    /** The faults of one scenario. */
+    /** The storage faults of one scenario. */
     interface Faults {
-        /** Injects a fault into a healthy cluster, then restarts and reconnects all nodes. The first number is 1. */
+        /** Injects a fault into a healthy cluster, then restarts and reconnects all nodes. Faults are numbered from 1. */
         void inject(int number);
 
         /** Returns the scenario's own lines of the report. */

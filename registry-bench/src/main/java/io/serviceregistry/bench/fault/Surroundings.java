@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes of a run have around them that faults can be done to, beside their processes: nothing, until something is added
- * before they start. Knows what this machine could not give.
+ * The optional infrastructure for fault injection: network namespaces, fake clocks and special disks. Each part must be added before the
+ * nodes start. Also records the faults that are skipped because this machine does not support them.
  */
 final class Surroundings implements AutoCloseable {
     private static final int SMALL_DISK_MEGABYTES = 256;
@@ -34,13 +34,13 @@ final class Surroundings implements AutoCloseable {
         this.nodes = plan.nodeIds();
     }
 
-    /** Whether something can be had here; otherwise what it was for is skipped. */
+    /** Returns true if {@code missing} is empty. Otherwise records the faults as skipped for that reason, and returns false. */
     boolean has(String what, Optional<String> missing) {
         missing.ifPresent(why -> skipped.add(what + ": " + why));
         return missing.isEmpty();
     }
 
-    /** A network namespace for each node. */
+    /** Creates a network namespace for each node. */
     void addNetwork() {
         NetworkNamespaces namespaces = NetworkNamespaces.create(nodes.size());
         atEnd(namespaces::close);
@@ -48,33 +48,33 @@ final class Surroundings implements AutoCloseable {
         site = namespaces;
     }
 
-    /** Wall clocks that can be moved; after the network. */
+    /** Runs the nodes with wall clocks that can be shifted. Must be called after {@link #addNetwork} if both are used. */
     void addClocks() {
         MovableClocks movable = MovableClocks.of(site, directory);
         clocks = movable;
         site = movable;
     }
 
-    /** A disk for each node whose power can be cut. */
+    /** Gives each node a disk on which power cuts can be simulated. */
     void addPower() {
         PowerDisks cut = PowerDisks.create(directory, nodes);
         atEnd(cut::close);
         disks = cut;
     }
 
-    /** A disk for a node that can be filled. */
+    /** Gives one node a small disk that can be filled up. */
     SmallDisk addSmallDisk(String node) {
         SmallDisk disk = SmallDisk.mount(directory.resolve(node), SMALL_DISK_MEGABYTES);
         atEnd(disk::close);
         return disk;
     }
 
-    /** Where the nodes run. */
+    /** Returns the site that determines the address and the launch command of each node. */
     Site site() {
         return site;
     }
 
-    /** What cannot be done here, with the reason. */
+    /** Returns the faults that this machine does not support, each with the reason. */
     List<String> skipped() {
         return List.copyOf(skipped);
     }
@@ -102,19 +102,19 @@ final class Surroundings implements AutoCloseable {
         return part;
     }
 
-    /** Leaves what is on disks that go with this beside them. */
+    /** Copies the contents of the power-cut disks to directories that survive {@link #close}. */
     void keep() {
         if (disks != null) {
             disks.keep();
         }
     }
 
-    /** Has something ended before all that was there earlier. */
+    /** Registers a cleanup action. Actions run in reverse order of registration. */
     synchronized void atEnd(Runnable end) {
         ends.push(end);
     }
 
-    /** Any number of times, and by any thread. */
+    /** Runs the cleanup actions. Idempotent and thread-safe. */
     @Override
     public synchronized void close() {
         RuntimeException failure = null;

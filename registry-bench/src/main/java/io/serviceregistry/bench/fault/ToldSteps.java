@@ -10,14 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Keeps what a watch was told, step by step, and how its streams have ended. Thread-safe. */
+/** Collects the steps that a watch delivers, and counts its resumes, resyncs and stream closures. Thread-safe. */
 final class ToldSteps implements Watcher.Reader {
     private final Map<WatchEvent, WatchEvent> known;
     private final WatchAssembly assembly = new WatchAssembly();
     private final List<WatchStep> steps = new ArrayList<>();
     private final Map<String, Integer> events = new TreeMap<>();
 
-    /** @param known what other watches were told, most of it alike: one object is kept of each; takes many threads */
+    /**
+     * @param known a thread-safe map, shared between watches, that interns equal events to save memory
+     */
     ToldSteps(Map<WatchEvent, WatchEvent> known) {
         this.known = known;
     }
@@ -58,7 +60,7 @@ final class ToldSteps implements Watcher.Reader {
         return List.copyOf(steps);
     }
 
-    /** What happened to it beside, and how often. */
+    /** Returns the number of resumes, resyncs, coalesced steps and stream closures, by description. */
     synchronized Map<String, Integer> events() {
         return new TreeMap<>(events);
     }

@@ -4,21 +4,21 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits of the thread that drives a run. */
+/** Blocking waits and polling for the thread that drives a test run. */
 public final class Waiting {
-    /** For what must come to pass: nodes, load and whatever else the machine does share its cores. */
+    /** The default timeout. It is generous, because the nodes, the workload and other programs share the CPU cores. */
     static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
 
     private Waiting() {}
 
-    /** Waits for a condition; false when it has not come true within {@link #PATIENCE}. */
+    /** Polls a condition until it is true. Returns false if it is still false after {@link #PATIENCE}. */
     public static boolean until(BooleanSupplier condition) {
         return until(PATIENCE, condition);
     }
 
-    /** Waits for a condition; false when it has not come true in time. */
+    /** Polls a condition until it is true. Returns false on timeout. */
     static boolean until(Duration patience, BooleanSupplier condition) {
         long endNanos = System.nanoTime() + patience.toNanos();
         while (!condition.getAsBoolean()) {
@@ -31,7 +31,7 @@ public final class Waiting {
         return true;
     }
 
-    /** Lets time pass. */
+    /** Blocks the calling thread for the given time. */
     public static void elapse(Duration time) {
         until(time, () -> false);
     }

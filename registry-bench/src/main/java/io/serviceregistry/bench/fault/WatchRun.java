@@ -31,11 +31,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /**
- * Watches while nodes are killed: a hundred of them with random filters and beginnings, some slow, over fifty services that
- * change as fast as the registry takes it. What each was told is judged by what happened, which the log tells.
+ * The {@code watch} scenario: kills nodes while 100 watches, some of them slow, follow 50 services that change at the maximum rate. The
+ * watches have random filters and start revisions. The events of each are checked against the Raft log.
  */
 public final class WatchRun {
-    /** Few changes, so that who is slow or comes late is left behind; and all of the log, to judge by. */
+    /** Keeps the watch history short, so that slow or late watchers fall behind it, and keeps the whole Raft log for the checker. */
     private static final String SETTINGS = """
             watch:
               history-changes: 5000
@@ -51,9 +51,9 @@ public final class WatchRun {
     private static final long SLOW_MILLIS = 400;
     private static final Duration KILL_EVERY = Duration.ofSeconds(6);
     private static final Duration DOWN = Duration.ofSeconds(1);
-    private static final Duration CALM = Duration.ofSeconds(8); // longer than a TTL, a removal and their tolerances
+    private static final Duration CALM = Duration.ofSeconds(8); // exceeds a TTL plus removal delay and tolerances
 
-    /** A watch and what it was told. */
+    /** A watch, with the steps that it has delivered. */
     private record Told(String name, Watcher watcher, ToldSteps steps) {}
 
     private final FaultPlan plan;
@@ -75,7 +75,7 @@ public final class WatchRun {
         this.cluster = new WatchedCluster(plan.withSettings(SETTINGS + plan.settings()));
     }
 
-    /** Runs it for so long; the faults of the plan are not used. */
+    /** Runs the scenario for the given time. Ignores the fault counts of the plan. */
     public static Report run(FaultPlan plan, Duration lasts, Consumer<String> progress) {
         WatchRun run = new WatchRun(plan, lasts, progress);
         return Stage.clearingUp(plan, run::close, run::all);
@@ -102,7 +102,7 @@ public final class WatchRun {
         }
     }
 
-    /** One that should run; watches must not wait for a connection that cannot be made. */
+    /** Returns a random node that has not been killed, so that watches do not wait for a connection that cannot be established. */
     private NodeCalls anyNode() {
         List<NodeCalls> up = cluster.calls().stream()
                 .filter(node -> !down.contains(node.node()))
@@ -135,7 +135,7 @@ public final class WatchRun {
         }
     }
 
-    /** Begins a watch: with a snapshot, or after some revision that there was. */
+    /** Starts a watch with a random filter, either from a snapshot or resuming from a random past revision. */
     private void begin(String clusterId, long first, long head) {
         WatchRequest.Builder query = WatchRequest.newBuilder().setFilterValue(1 + random.nextInt(3));
         if (random.nextInt(10) > 0) {
@@ -177,7 +177,7 @@ public final class WatchRun {
         return new Report(violations, List.of(), counts(truth, load));
     }
 
-    /** What happened, by the log of a node, which has to end for it. */
+    /** Stops the cluster, exports the Raft log of one node, and derives the expected watch events from it. */
     private WatchTruth truth() throws IOException {
         cluster.cluster().close();
         String node = cluster.nodes().get(0);
@@ -189,7 +189,7 @@ public final class WatchRun {
         return WatchTruth.of(ExportedLog.read(log));
     }
 
-    /** What the client library's watch came to, through all kills. */
+    /** Compares the final state of the client library's watch, which ran through all kills, with the expected state. */
     private static Optional<Violation> compareLibrary(WatchedInstances held, WatchTruth truth, long last) {
         Map<String, Long> expected = new TreeMap<>();
         truth.at(Math.max(last, held.revision()))

@@ -15,14 +15,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A cluster of processes that is asked for its status all the time. One thread drives it; {@link #close} may be called by another,
- * such as that of an interrupt from the keyboard, and then ends everything at once.
+ * A cluster of node processes whose status is polled continuously. Driven by one thread; {@link #close} may be called by another, such as a
+ * shutdown hook, and then stops everything immediately.
  */
 class WatchedCluster implements AutoCloseable {
-    /** As often as a moment is to be told to some hundredths of a second. */
+    /** The polling interval for scenarios that time events to a few hundredths of a second. */
     private static final Duration OFTEN = Duration.ofMillis(20);
 
-    /** As often as a run needs that goes by what it is told. */
+    /** The polling interval for scenarios that only need the current leader and health. */
     static final Duration NOW_AND_THEN = Duration.ofMillis(80);
 
     private final RegistryCluster cluster;
@@ -38,7 +38,9 @@ class WatchedCluster implements AutoCloseable {
         this(new RegistryCluster(plan.nodes(), plan.directory(), plan.java(), plan.settings()), OFTEN);
     }
 
-    /** @param look the time between two questions to each node */
+    /**
+     * @param look the interval between status requests to each node
+     */
     WatchedCluster(RegistryCluster planned, Duration look) {
         cluster = planned;
         this.look = look;
@@ -49,15 +51,15 @@ class WatchedCluster implements AutoCloseable {
         return new ClusterWatch(nodes.stream().map(this::calls).toList(), digests);
     }
 
-    /** From now on these are the nodes that are to be whole. */
+    /** Replaces the set of nodes that are polled and must be healthy. */
     final void watchOnly(List<String> nodes) {
         watch = watchOf(nodes);
     }
 
     /**
-     * Starts the nodes and waits until they are whole.
+     * Starts the nodes and waits until the cluster is healthy.
      *
-     * @throws IllegalStateException when they do not become so
+     * @throws IllegalStateException if it does not become healthy in time
      */
     void start() {
         cluster.ids().forEach(this::restart);
@@ -66,7 +68,7 @@ class WatchedCluster implements AutoCloseable {
         cluster.admitLoad();
     }
 
-    /** Starts a node that does not run. */
+    /** Starts a node that is not running. */
     public synchronized void restart(String node) {
         if (closed) {
             throw new IllegalStateException("the run was ended");
@@ -74,7 +76,7 @@ class WatchedCluster implements AutoCloseable {
         cluster.start(node);
     }
 
-    /** Waits until all nodes follow one leader and have applied what is known to be committed now. */
+    /** Waits until all nodes agree on the leader, and have applied every entry that is currently known to be committed. */
     final void awaitWhole(String when) {
         long goal = watch.commitIndex();
         if (!Waiting.until(() -> watch.ailment(goal).isEmpty())) {
@@ -87,7 +89,7 @@ class WatchedCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** The nodes that are watched, sick or not. */
+    /** Returns the ids of the monitored nodes, including faulty ones. */
     public List<String> nodes() {
         return watch.nodes();
     }
@@ -96,17 +98,16 @@ class WatchedCluster implements AutoCloseable {
         return nodes().stream().map(cluster::address).toList();
     }
 
-    /** The process of a node. */
     public ServerProcess process(String node) {
         return cluster.process(node);
     }
 
-    /** Calls to a node that no load uses. */
+    /** Returns a client for a node, on a connection that the workload does not share. */
     final NodeCalls calls(String node) {
         return calls.computeIfAbsent(node, id -> new NodeCalls(id, cluster.address(id), cluster.operator(), timer));
     }
 
-    /** Calls to each node. */
+    /** Returns a client for each monitored node. */
     final List<NodeCalls> calls() {
         return nodes().stream().map(this::calls).toList();
     }
@@ -119,7 +120,10 @@ class WatchedCluster implements AutoCloseable {
         return digests;
     }
 
-    /** What is wrong when not all nodes come to show one digest at one log index, now that nothing is written any more. */
+    /**
+     * Waits until all nodes report the same state digest at one log index, and returns a violation on timeout. Call it after writes have
+     * stopped.
+     */
     final Optional<Violation> disagreement() {
         long logIndex = watch.commitIndex();
         return Waiting.until(() -> digests.agreedSince(logIndex, nodes().size()))
@@ -129,14 +133,14 @@ class WatchedCluster implements AutoCloseable {
                         "the nodes never showed one digest at one log index from " + logIndex));
     }
 
-    /** Whether it was closed; if not, it is now. */
+    /** Marks the cluster as closed, and returns true if it was not closed before. */
     final synchronized boolean closes() {
         boolean first = !closed;
         closed = true;
         return first;
     }
 
-    /** Ends everything that was started here. Any number of times. */
+    /** Stops the polling, the nodes and the connections. Idempotent. */
     @Override
     public void close() {
         closes();

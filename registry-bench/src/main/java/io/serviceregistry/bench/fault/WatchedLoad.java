@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * Changes for others to watch: instances of fifty services come, change, fall silent and go, as fast as the registry takes
- * it. Whether a write was refused does not matter here.
+ * Generates events for watches: registers, updates, abandons and deregisters instances of 50 services as fast as the cluster allows. Failed
+ * writes are ignored.
  */
 final class WatchedLoad implements AutoCloseable {
     private static final int SERVICES = 50;
@@ -51,7 +51,7 @@ final class WatchedLoad implements AutoCloseable {
         }
     }
 
-    /** From now on nobody falls silent: what is silent goes in a few seconds. */
+    /** Stops registering instances with short leases. The existing ones expire and are removed within a few seconds. */
     void calmDown() {
         leavesSome = false;
     }

@@ -14,19 +14,19 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One watch over many streams: it passes on what it is told, and resumes on any node when a stream ends. Thread-safe. */
+/** A watch that passes its responses to a listener, and resumes on any node whenever its stream closes. Thread-safe. */
 final class Watcher {
     private static final long REOPEN_MILLIS = 100;
 
-    /** Hears of all that happens to a watch, one thing after another. */
+    /** Receives the stream events of a watch, one at a time. */
     interface Reader {
-        /** A stream was asked for at a node. */
+        /** Called when a stream is requested from a node. */
         void opened(String node, WatchRequest request);
 
-        /** A node says something. */
+        /** Called for each response on the current stream. */
         void told(String node, WatchResponse response);
 
-        /** A stream has ended; another will follow. */
+        /** Called when the current stream has closed. A new stream will be opened. */
         void ended(String node, String why);
     }
 
@@ -40,7 +40,7 @@ final class Watcher {
     private boolean stopped;
     private @Nullable Stream current;
 
-    /** A watch that has not begun; the query may say after which revision it is to. */
+    /** Creates a watcher without opening it. The query may contain a revision to resume from. */
     Watcher(
             WatchRequest query,
             Supplier<NodeCalls> anyNode,
@@ -68,7 +68,7 @@ final class Watcher {
                 node.newCall(DiscoveryServiceGrpc.getWatchMethod(), CallOptions.DEFAULT), request, current);
     }
 
-    /** How long it takes for each response from now on. */
+    /** Sets the delay before each further response is requested, to simulate a slow consumer. */
     synchronized void delay(long millis) {
         delayMillis = millis;
     }
@@ -84,7 +84,7 @@ final class Watcher {
         return query;
     }
 
-    /** The revision up to which it was told everything; 0 before that. */
+    /** Returns the revision up to which all events have been received, or 0 before the first sync. */
     synchronized long position() {
         return reached.getRevision();
     }

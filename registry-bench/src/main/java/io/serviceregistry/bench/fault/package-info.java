@@ -1,10 +1,10 @@
 /**
- * Fault runs: a real cluster of processes under load, faults done to it, and a verdict by the judges of {@link
- * io.serviceregistry.bench.check} on what its clients recorded.
+ * Robustness test scenarios in the style of Jepsen. Each runs a real cluster of processes under load, injects faults, and verifies the
+ * guarantees, mostly by running the checkers on the recorded client history.
  *
- * <p>{@link io.serviceregistry.bench.fault.FaultRun} does a {@link io.serviceregistry.bench.fault.Scenario}, whose faults are of the
- * kinds of {@link io.serviceregistry.bench.storm}, on the nodes of a {@link io.serviceregistry.bench.fault.FaultPlan}. The load talks to each node through channels of that node's own, so that a
- * sick node goes on being asked; the holders of leases use the client library, as applications do.
+ * <p>{@link io.serviceregistry.bench.fault.FaultRun} injects the faults of a {@link io.serviceregistry.bench.fault.Scenario} into the
+ * cluster that a {@link io.serviceregistry.bench.fault.FaultPlan} describes. The workload has dedicated connections to each node, so that a
+ * faulty node keeps receiving requests. Auto-renewed leases use the client library, as applications do.
  */
 @NullMarked
 package io.serviceregistry.bench.fault;

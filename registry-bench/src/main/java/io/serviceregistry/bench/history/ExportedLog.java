@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The log that a node exported.
+ * The Raft log that a node exported to a file.
  *
- * @param state the records of the state before the first entry; none when the entries are all that there ever were
- * @param entries without a gap
+ * @param state the records of the snapshot before the first entry; empty if the entries start at index 0
+ * @param entries the log entries, without gaps
  */
 public record ExportedLog(String node, List<SnapshotRecord> state, List<ExportedEntry> entries) {
     private static final int FORMAT = 1;
@@ -26,15 +26,15 @@ public record ExportedLog(String node, List<SnapshotRecord> state, List<Exported
         entries = List.copyOf(entries);
     }
 
-    /** The index of the last entry that the state holds; -1 without one. */
+    /** Returns the index of the last entry that the snapshot covers, or -1 if there is no snapshot. */
     public long stateIndex() {
         return state.isEmpty() ? -1 : state.get(0).getHeader().getLogIndex();
     }
 
     /**
-     * Reads a file.
+     * Reads an exported Raft log from a file.
      *
-     * @throws IOException when it cannot be read, is cut off, or is no log of a known format
+     * @throws IOException if the file is unreadable, truncated, or not an exported log of a supported format
      */
     public static ExportedLog read(Path file) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {

@@ -14,14 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Records a history into a file as it happens; what it holds in memory is a buffer of 64 KiB. Thread-safe. Once it is closed, what
- * comes late is left out: clients need not be waited for.
+ * Streams a history to a file while it is recorded, buffering 64 KiB in memory. Thread-safe. Records added after {@link #close} are
+ * dropped, so closing need not wait for the clients.
  */
 public final class HistoryWriter implements Closeable {
-    /** The version of the format that is written. */
+    /** The version of the history file format. */
     public static final int FORMAT = 1;
 
-    /** The client of reads that belong to no client's order of operations: many are under way at once. */
+    /** The client id of reads that belong to no sequential client, and may therefore overlap each other. */
     public static final int NOBODY = 0;
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -30,7 +30,7 @@ public final class HistoryWriter implements Closeable {
     private final long beganNanos = System.nanoTime();
     private boolean closed;
 
-    /** Begins a file, in place of what it held. */
+    /** Creates or overwrites a history file and writes its header. */
     public HistoryWriter(Path file, String title) throws IOException {
         out = new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES);
         write(HistoryRecord.newBuilder()
@@ -40,22 +40,22 @@ public final class HistoryWriter implements Closeable {
                         .setBeganUnixMillis(System.currentTimeMillis())));
     }
 
-    /** The time of the recording, in nanoseconds from its start. */
+    /** Returns the nanoseconds since the recording started. */
     public long nanos() {
         return System.nanoTime() - beganNanos;
     }
 
-    /** Records an operation that ended. */
+    /** Records an operation that has completed or was abandoned. */
     public void add(Operation.Builder operation) {
         write(HistoryRecord.newBuilder().setOperation(operation));
     }
 
-    /** Records a piece of a watch. */
+    /** Records the opening, a response or the closing of a watch stream. */
     public void add(WatchPiece.Builder piece) {
         write(HistoryRecord.newBuilder().setWatch(piece));
     }
 
-    /** Records what was done with a token. */
+    /** Records a call made with a token, or an attempt to revoke it. */
     public void add(TokenUse.Builder use) {
         write(HistoryRecord.newBuilder().setTokenUse(use));
     }
@@ -74,7 +74,7 @@ public final class HistoryWriter implements Closeable {
         }
     }
 
-    /** Has everything that was recorded so far in the file. */
+    /** Writes all buffered records to the file. */
     public synchronized void flush() throws IOException {
         if (!closed) {
             out.flush();

@@ -24,16 +24,15 @@ import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.UpdateResponse;
 
 /**
- * An operation of a history. Immutable. Its messages are read when they are asked for: there are many operations, and in their
- * encoding they take a fifth of the memory.
+ * One operation of a recorded history. Immutable. The request and response are parsed on demand, because a history has many operations and
+ * their encoded form needs a fifth of the memory.
  *
- * @param record as it is in the file
+ * @param record the operation as stored in the history file
  */
 public record Op(Operation record, Kind kind) {
-    /** When an indeterminate operation returns. */
+    /** The return time of an indeterminate operation. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** The kinds of operations. */
     public enum Kind {
         REGISTER(RegisterRequest.parser(), RegisterResponse.parser()),
         RENEW(RenewRequest.parser(), RenewResponse.parser()),
@@ -51,13 +50,13 @@ public record Op(Operation record, Kind kind) {
             this.responses = responses;
         }
 
-        /** True when it changes something. */
+        /** Returns true for registrations, renewals, updates and deregistrations. */
         public boolean isWrite() {
             return this == REGISTER || this == RENEW || this == UPDATE || this == DEREGISTER;
         }
     }
 
-    /** The operation of a record. */
+    /** Wraps a history record, after verifying that its request and response can be parsed. */
     public static Op of(Operation record) throws InvalidProtocolBufferException {
         if (record.getRequestCase() == Operation.RequestCase.REQUEST_NOT_SET) {
             throw new InvalidProtocolBufferException("an operation without a request");
@@ -73,12 +72,12 @@ public record Op(Operation record, Kind kind) {
                 .findFieldByNumber(record.getRequestCase().getNumber()));
     }
 
-    /** What was asked: the request message of its kind. */
+    /** Returns the parsed request message. */
     public Message request() {
         return read(kind.requests, requestBytes());
     }
 
-    /** What was granted; the default of its kind when nothing was. */
+    /** Returns the parsed response message, or the default instance of its type if the operation did not succeed. */
     public Message response() {
         return read(kind.responses, record.getResponse());
     }
@@ -91,42 +90,35 @@ public record Op(Operation record, Kind kind) {
         }
     }
 
-    /** The request of a registration. */
     public RegisterRequest register() {
         return (RegisterRequest) request();
     }
 
-    /** The request of a renewal. */
     public RenewRequest renew() {
         return (RenewRequest) request();
     }
 
-    /** The request of an update. */
     public UpdateRequest update() {
         return (UpdateRequest) request();
     }
 
-    /** The request of a removal. */
     public DeregisterRequest deregister() {
         return (DeregisterRequest) request();
     }
 
-    /** The request of a read of one instance. */
     public GetInstanceRequest get() {
         return (GetInstanceRequest) request();
     }
 
-    /** The request of a read of a service. */
     public DiscoverRequest discover() {
         return (DiscoverRequest) request();
     }
 
-    /** The request of a list of services. */
     public ListServicesRequest list() {
         return (ListServicesRequest) request();
     }
 
-    /** How fresh a read was to be; that of a write is the default. */
+    /** Returns the consistency options of a read, or the default options for a write. */
     public ReadOptions read() {
         return switch (kind) {
             case GET -> get().getRead();
@@ -136,43 +128,43 @@ public record Op(Operation record, Kind kind) {
         };
     }
 
-    /** True for what must be linearizable: writes, and reads that do not ask for less. */
+    /** Returns true if the operation must be linearizable: a write, or a read that did not request weaker consistency. */
     public boolean isLinearizable() {
         Consistency asked = read().getConsistency();
         return asked == Consistency.CONSISTENCY_UNSPECIFIED || asked == Consistency.CONSISTENCY_LINEARIZABLE;
     }
 
-    /** It was answered, with what it asked for or with a refusal. */
+    /** Returns true if the operation has a definite result: it succeeded, or the state machine rejected it. */
     public boolean isOk() {
         return record.getOutcome() == Outcome.OUTCOME_OK;
     }
 
-    /** It was answered with what it asked for. */
+    /** Returns true if the operation completed without an error. */
     public boolean isGranted() {
         return isOk() && record.getReason().isEmpty();
     }
 
-    /** Every attempt said that it was not applied. */
+    /** Returns true if every attempt failed with an error that guarantees that the operation was not applied. */
     public boolean isNotApplied() {
         return record.getOutcome() == Outcome.OUTCOME_NOT_APPLIED;
     }
 
-    /** It may have happened, and may still happen. */
+    /** Returns true if the outcome is unknown: the operation may have taken effect, or may still do so. */
     public boolean isIndeterminate() {
         return record.getOutcome() == Outcome.OUTCOME_INDETERMINATE;
     }
 
-    /** When it was called. */
+    /** Returns the time at which the first attempt was sent. */
     public long callNanos() {
         return record.getCallNanos();
     }
 
-    /** When its outcome was known; {@link #NEVER} for an indeterminate one. */
+    /** Returns the time at which the outcome became known, or {@link #NEVER} if the operation is indeterminate. */
     public long returnNanos() {
         return isIndeterminate() ? NEVER : record.getReturnNanos();
     }
 
-    /** The operation in one line. */
+    /** Returns a one-line description of the operation for violation messages. */
     public String describe() {
         String answer = record.getReason().isEmpty()
                 ? record.getOutcome().name().substring("OUTCOME_".length())

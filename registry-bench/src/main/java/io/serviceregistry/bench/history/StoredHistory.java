@@ -17,11 +17,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A history that was read. Immutable.
+ * A recorded history, loaded into memory. Immutable.
  *
- * @param operations in the order of their calls
- * @param watches the pieces of each watch, in the order of their times
- * @param cutOff true when the file ends within a record
+ * @param operations the operations, ordered by call time
+ * @param watches the records of each watch by watch id, in chronological order
+ * @param cutOff whether the file ends in the middle of a record
  */
 public record StoredHistory(
         HistoryHeader header,
@@ -30,9 +30,9 @@ public record StoredHistory(
         List<TokenUse> tokenUses,
         boolean cutOff) {
     /**
-     * Reads a file.
+     * Reads a history file.
      *
-     * @throws IOException when it cannot be read, or is no history of a known format
+     * @throws IOException if the file is unreadable, or not a history of a supported format
      */
     public static StoredHistory read(Path file) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
@@ -68,7 +68,7 @@ public record StoredHistory(
         }
     }
 
-    /** A history put together from its parts, in any order. */
+    /** Creates a history from its parts, and sorts the operations by call time. */
     public static StoredHistory of(
             HistoryHeader header,
             List<Op> operations,

@@ -1,6 +1,6 @@
 /**
- * What is kept of a run for its judges: the history of its clients, streamed to a file while they work, and the logs that its nodes
- * exported afterwards. The formats are those of history.proto and of the node's export.proto.
+ * The input files of the checkers: the client history, which is streamed to a file during a run, and the Raft logs that the nodes export
+ * afterwards. Their formats are defined in history.proto and in the node's export.proto.
  */
 @NullMarked
 package io.serviceregistry.bench.history;

@@ -4,5 +4,5 @@ import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.Instance;
 import java.util.Optional;
 
-/** What one command did to one instance, as the public schema shows it, without what changes with each renewal. */
+/** The change that one command made to one instance, in the types of the public API and without the fields that every renewal changes. */
 public record Change(InstanceName name, Optional<Instance> before, Optional<Instance> after, ChangeReason reason) {}

@@ -10,7 +10,7 @@ import io.serviceregistry.proto.log.v1.ReportCheck;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks from feature level 5 on: what is kept of them, and when they remove their instance. */
+/** Models health checks from feature level 5 on: how they are stored, and when a critical check removes its instance. */
 final class Checks {
     static final int LEVEL = 5;
     static final String HIDDEN = "(hidden)";
@@ -23,7 +23,7 @@ final class Checks {
         this.state = state;
     }
 
-    /** The level that a registration or an update needs. */
+    /** Returns the feature level that a registration or update with these health checks requires. */
     static int levelOf(List<Check> checks, boolean hasOrigin) {
         return hasOrigin
                         || checks.stream()
@@ -34,7 +34,7 @@ final class Checks {
                 : State.FIRST_LEVEL;
     }
 
-    /** What is kept of the checks that an owner says; empty when a probe is refused. */
+    /** Merges the health checks of a request with the stored ones, and returns the spec to store, or empty if a probe is rejected. */
     Optional<InstanceSpec> kept(InstanceSpec former, InstanceSpec said, boolean byUpdate) {
         if (state.level < LEVEL) {
             return Optional.of(said);
@@ -58,7 +58,7 @@ final class Checks {
         return Optional.of(kept.build());
     }
 
-    /** The instance after a report; empty when it has no such check. */
+    /** Returns the instance spec after a health check result is reported, or empty if the instance has no matching check. */
     Optional<InstanceSpec> reported(InstanceSpec spec, ReportCheck report) {
         return find(spec, report.getName())
                 .filter(check -> !report.hasProbe() || has(check, report.getProbe()))
@@ -75,7 +75,9 @@ final class Checks {
                 });
     }
 
-    /** True when one of its checks has been critical for long enough, and has had its chance to pass. */
+    /**
+     * Returns true if the instance is due for removal: a health check has been critical for its removal delay, and has had time to recover.
+     */
     boolean isDue(InstanceRecord instance) {
         return instance.getSpec().getChecksList().stream()
                 .filter(Checks::threatens)

@@ -5,12 +5,12 @@ import io.serviceregistry.proto.log.v1.Outcome;
 import java.util.List;
 
 /**
- * What a command in the log came to.
+ * The result of applying one logged command to the model.
  *
- * @param place where the command is
- * @param told where its answer says that it took effect: its own place, or that of the first attempt of its request
- * @param executed false when it was refused before it was looked at, or its request had been answered before
- * @param changes what it changed in the catalog; each at the revision of {@code told}
+ * @param place the log position of the command
+ * @param told the position that the response reports: the command's own or, for a retry, that of the first attempt
+ * @param executed false if the command was rejected before execution, or deduplicated
+ * @param changes the changes to instances, all at the revision of {@code told}
  */
 public record Effect(
         LoggedCommand command, Place place, Told told, Outcome outcome, boolean executed, List<Change> changes) {
@@ -18,6 +18,6 @@ public record Effect(
         changes = List.copyOf(changes);
     }
 
-    /** Where and when an outcome came about: the revision is that right after it. */
+    /** The log position and registry time at which a command took effect, and the revision directly after it. */
     public record Told(Place place, long revision, long timeMillis) {}
 }

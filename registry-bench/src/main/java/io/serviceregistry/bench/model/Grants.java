@@ -9,7 +9,10 @@ import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.Verb;
 import java.util.Optional;
 
-/** Who may have which command, and the commands that change it. Reads and renewals are judged outside the log, and not here. */
+/**
+ * Models the authorization of commands, and the commands that change grants. Reads and renewals are authorized outside the log, and are not
+ * modeled here.
+ */
 final class Grants {
     private static final int MAX_GRANTS = 10_000;
     private static final String ALL = "*";
@@ -20,7 +23,7 @@ final class Grants {
         this.state = state;
     }
 
-    /** Why the caller may not have a command; empty when he may. */
+    /** Returns the reason for denying a command to its caller, or empty if the command is permitted. */
     Optional<ErrorReason> refusal(LoggedCommand command) {
         Identity caller = command.getCaller();
         return switch (command.getCommandCase()) {

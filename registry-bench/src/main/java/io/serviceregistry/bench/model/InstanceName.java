@@ -3,28 +3,28 @@ package io.serviceregistry.bench.model;
 import io.serviceregistry.proto.log.v1.InstanceKey;
 import java.util.Comparator;
 
-/** Names an instance. */
+/** The identity of an instance in the model: its service and its instance id. */
 public record InstanceName(ServiceName service, String id) implements Comparable<InstanceName> {
     private static final String DEFAULT_NAMESPACE = "default";
     private static final Comparator<InstanceName> ORDER =
             Comparator.comparing(InstanceName::service).thenComparing(InstanceName::id);
 
-    /** As the log says it. */
+    /** Converts an instance key of the log schema. */
     public static InstanceName of(InstanceKey key) {
         return new InstanceName(new ServiceName(key.getNamespace(), key.getService()), key.getInstanceId());
     }
 
-    /** As a client says it: an empty namespace is the default one. */
+    /** Converts an instance key of the public API, where an empty namespace means the default namespace. */
     public static InstanceName of(io.serviceregistry.proto.v1.InstanceKey key) {
         return new InstanceName(ofService(key.getNamespace(), key.getService()), key.getInstanceId());
     }
 
-    /** A service as a client says it. */
+    /** Returns the service name for a client request, where an empty namespace means the default namespace. */
     public static ServiceName ofService(String namespace, String service) {
         return new ServiceName(namespace.isEmpty() ? DEFAULT_NAMESPACE : namespace, service);
     }
 
-    /** In the public schema. */
+    /** Converts this name to an instance key of the public API. */
     public io.serviceregistry.proto.v1.InstanceKey toKey() {
         return io.serviceregistry.proto.v1.InstanceKey.newBuilder()
                 .setNamespace(service.namespace())

@@ -3,9 +3,9 @@ package io.serviceregistry.bench.model;
 import io.serviceregistry.proto.log.v1.Status;
 
 /**
- * An override.
+ * A status override in the model.
  *
- * @param endsAtMillis 0 means never
+ * @param endsAtMillis the registry time at which the override expires, or 0 for never
  */
 record Intent(Scope scope, Status status, String reason, String owner, long endsAtMillis) {
     boolean endedAt(long nowMillis) {

@@ -2,11 +2,11 @@ package io.serviceregistry.bench.model;
 
 import io.serviceregistry.proto.log.v1.LeaseRecord;
 
-/** When leases may lapse. */
+/** The model's formula for the earliest expiry time of a lease. */
 final class LeaseTimes {
     private LeaseTimes() {}
 
-    /** The earliest registry time at which a lease may lapse; the end of time without a TTL. */
+    /** Returns the earliest registry time at which a lease may expire, or {@code Long.MAX_VALUE} if it has no TTL. */
     static long lapsesAt(LeaseRecord lease, long graceUntilMillis) {
         if (!lease.hasDeadlineMillis()) {
             return Long.MAX_VALUE;

@@ -20,7 +20,7 @@ import io.serviceregistry.proto.v1.ZoneKey;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** How instances look to callers: the section on what is read of docs/model.md, and the public schema. */
+/** Models how reads present instances in the public API, including their effective status, as specified in docs/model.md. */
 final class Looks {
     private final State state;
     private final Storms storms;
@@ -30,7 +30,7 @@ final class Looks {
         this.storms = storms;
     }
 
-    /** An instance without what changes with each renewal. */
+    /** Returns the public view of an instance, without the lease fields that every renewal changes. */
     Instance withoutLease(InstanceRecord instance) {
         Optional<Intent> intent = holding(instance);
         boolean lapsed = instance.hasLapsedAtMillis();
@@ -53,7 +53,7 @@ final class Looks {
         return look.build();
     }
 
-    /** An instance as it is answered. */
+    /** Returns the public view of an instance, including its renewal count and remaining lease time. */
     Instance withLease(InstanceRecord instance) {
         Instance.Builder look = withoutLease(instance).toBuilder();
         LeaseRecord lease = state.leases.get(instance.getLeaseId());
@@ -110,7 +110,7 @@ final class Looks {
         return spec.getChecksList().stream().anyMatch(check -> check.getStatus() == status);
     }
 
-    /** The public constants are declared from the best to the worst. */
+    /** Maps a logged status to the public enum, whose constants are declared from best to worst. */
     private static EffectiveStatus ofStatus(io.serviceregistry.proto.log.v1.Status status) {
         return switch (status) {
             case STATUS_STARTING -> EffectiveStatus.EFFECTIVE_STATUS_STARTING;

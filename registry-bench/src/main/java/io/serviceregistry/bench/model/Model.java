@@ -24,7 +24,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The registry as docs/model.md specifies it: entries go in, effects come out, and the catalog can be looked at in between. */
+/**
+ * The reference model of the registry's state machine, as specified in docs/model.md. Applies log entries, returns their effects, and can
+ * be queried between entries.
+ */
 public final class Model {
     private static final long MAX_TIME_STEP_MILLIS = 1_000;
     private static final int WIDE_OVERRIDES_LEVEL = 2;
@@ -38,21 +41,21 @@ public final class Model {
     private final Grants grants = new Grants(state);
     private final Looks looks = new Looks(state, storms);
 
-    /** The registry before the first entry. */
+    /** Creates a model in the state before the first log entry. */
     public Model() {}
 
-    /** The registry of a snapshot. */
+    /** Creates a model from the records of a snapshot. */
     public Model(List<SnapshotRecord> snapshot) {
         state.load(snapshot);
     }
 
-    /** An entry of the log that is none of the registry's: the position moves, and nothing else. */
+    /** Advances the log index and term past a Raft-internal entry, which has no commands. */
     public void skip(long index, long term) {
         state.logIndex = index;
         state.term = term;
     }
 
-    /** Applies an entry; what each of its commands came to. */
+    /** Applies a log entry, and returns the effect of each of its commands. */
     public List<Effect> apply(long index, long term, Entry entry) {
         skip(index, term);
         if (entry.getProposerTerm() == term) {
@@ -156,47 +159,46 @@ public final class Model {
         return new Effect(command, place, told, first.getOutcome(), false, List.of());
     }
 
-    /** The index of the last entry. */
+    /** Returns the index of the last applied entry. */
     public long logIndex() {
         return state.logIndex;
     }
 
-    /** The revision. */
     public long revision() {
         return state.revision;
     }
 
-    /** The registry time. */
+    /** Returns the current registry time. */
     public long nowMillis() {
         return state.nowMillis;
     }
 
-    /** No lease lapses before this registry time, within its own TTL after the deadline. */
+    /** Returns the registry time at which the new leader's grace period ends. It delays a lease expiry by at most one TTL. */
     public long graceUntilMillis() {
         return state.graceUntilMillis;
     }
 
-    /** The grace of a new leader. */
+    /** Returns the length of the grace period that leases get after a leader change. */
     public long graceMillis() {
         return state.settings.getGraceMillis();
     }
 
-    /** The feature level. */
+    /** Returns the cluster's feature level. */
     public int level() {
         return state.level;
     }
 
-    /** True while a service is held. */
+    /** Returns true if a service is in self-preservation. */
     public boolean holds(ServiceName service) {
         return storms.holds(service);
     }
 
-    /** An instance as it is answered. */
+    /** Returns an instance as a read would return it, or empty if it does not exist. */
     public Optional<Instance> find(InstanceName name) {
         return state.find(name).map(looks::withLease);
     }
 
-    /** The instances of a service that a filter keeps, as they are answered, in the order of their ids. */
+    /** Returns the instances of a service that match a filter, as a read would return them, ordered by id. */
     public List<Instance> discover(ServiceName service, InstanceFilter filter) {
         return members(service).stream()
                 .map(looks::withLease)
@@ -204,7 +206,7 @@ public final class Model {
                 .toList();
     }
 
-    /** Every instance, without what changes with each renewal. */
+    /** Returns all instances, without the lease fields that every renewal changes. */
     public List<Instance> all() {
         return state.services.values().stream()
                 .flatMap(service -> service.values().stream())
@@ -212,12 +214,12 @@ public final class Model {
                 .toList();
     }
 
-    /** How many instances a service has. */
+    /** Returns the number of instances of a service. */
     public int sizeOf(ServiceName service) {
         return state.sizeOf(service);
     }
 
-    /** The services of a namespace, as they are answered, in the order of their names. */
+    /** Returns the summaries of all services in a namespace, ordered by name. */
     public List<ServiceSummary> services(String namespace) {
         return state.services.keySet().stream()
                 .filter(service -> service.namespace().equals(namespace))
@@ -248,7 +250,7 @@ public final class Model {
         return state.services.getOrDefault(service, new TreeMap<>()).values();
     }
 
-    /** Whether a filter of the public schema keeps an instance. */
+    /** Returns true if an instance matches a filter of the public API. */
     public static boolean keeps(InstanceFilter filter, Instance instance) {
         return switch (filter) {
             case INSTANCE_FILTER_UNSPECIFIED, INSTANCE_FILTER_HEALTHY -> instance.getHealthy();
@@ -259,17 +261,17 @@ public final class Model {
         };
     }
 
-    /** The leases, by id. */
+    /** Returns all leases, ordered by id. */
     public Collection<LeaseRecord> leases() {
         return state.leases.values();
     }
 
-    /** From when on a lease may lapse, as things are. */
+    /** Returns the earliest registry time at which a lease may expire, given the current grace period. */
     public long lapsesAtMillis(LeaseRecord lease) {
         return LeaseTimes.lapsesAt(lease, state.graceUntilMillis);
     }
 
-    /** Every row of every table, for comparing two states; what only the node knows of a request is left out. */
+    /** Returns all rows of the state, for comparing two models. Request fingerprints are omitted, because only the node computes them. */
     Set<Object> rows() {
         Set<Object> rows = new HashSet<>();
         state.services.values().forEach(members -> rows.addAll(members.values()));

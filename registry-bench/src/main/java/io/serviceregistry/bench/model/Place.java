@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.model;
 
-/** A place in the log: the entry, and the number of the command in it, from 0. */
+/** The position of a command in the Raft log: the index of its entry, and its zero-based index within that entry. */
 public record Place(long logIndex, int commandIndex) implements Comparable<Place> {
-    /** Behind all commands of an entry: where a read is that was answered from the state after it. */
+    /** Returns the position after all commands of an entry, which is the position of a read served from the resulting state. */
     public static Place after(long logIndex) {
         return new Place(logIndex, Integer.MAX_VALUE);
     }

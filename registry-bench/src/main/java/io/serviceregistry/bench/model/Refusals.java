@@ -4,7 +4,7 @@ import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.Rejected;
 import io.serviceregistry.proto.v1.ErrorReason;
 
-/** Outcomes, as the log's schema has them. */
+/** Factories for command outcomes in the log schema. */
 final class Refusals {
     static final Outcome DONE = Outcome.newBuilder().setDone(true).build();
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Exactly once: gates 2 and 3 of docs/model.md, and what is forgotten when. */
+/** Models request deduplication and the eviction of stored results: steps 2 and 3 of a command in docs/model.md. */
 final class Requests {
     private final State state;
 
@@ -24,7 +24,7 @@ final class Requests {
         return Optional.ofNullable(state.requests.get(key(request)));
     }
 
-    /** Whether a remembered request came with this command; taken for granted where only a snapshot tells of it. */
+    /** Returns true if a retry has the same command as the stored request. Assumes so if the request was loaded from a snapshot. */
     boolean isSame(LoggedCommand again) {
         LoggedCommand first = state.commands.get(key(again.getRequest()));
         return first == null
@@ -49,7 +49,7 @@ final class Requests {
                 .build();
     }
 
-    /** Step 3 of an entry. */
+    /** Evicts the stored results that are older than the deduplication window (step 3 of an entry in docs/model.md). */
     void forgetOld() {
         long window = state.settings.getRequestWindowMillis();
         while (true) {
@@ -69,7 +69,7 @@ final class Requests {
         }
     }
 
-    /** What a client says with a request that it has the answers of. */
+    /** Evicts the stored results that a client has confirmed receiving, which are those below the request's {@code lowest_unanswered}. */
     void forgetAnswered(RequestId request) {
         ClientRecord client = state.clients.get(request.getClientId());
         if (client != null && request.getLowestUnanswered() > client.getLowestUnanswered()) {

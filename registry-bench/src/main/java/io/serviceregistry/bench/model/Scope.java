@@ -5,13 +5,13 @@ import io.serviceregistry.proto.log.v1.WideScope;
 import java.util.Comparator;
 
 /**
- * What an override is on.
+ * The target of a status override: an instance, a service or a zone.
  *
- * @param name the service or the zone
- * @param id the instance, or empty
+ * @param name the service or zone name
+ * @param id the instance id, or empty for a service or zone
  */
 record Scope(Kind kind, String namespace, String name, String id) implements Comparable<Scope> {
-    /** From the narrowest to the widest. */
+    /** The kinds of override scope, from narrowest to widest. */
     enum Kind {
         INSTANCE,
         SERVICE,
@@ -50,7 +50,7 @@ record Scope(Kind kind, String namespace, String name, String id) implements Com
                 && switch (kind) {
                     case INSTANCE -> name.equals(key.getService()) && id.equals(key.getInstanceId());
                     case SERVICE -> name.equals(key.getService());
-                    case ZONE -> !zone.isEmpty() && name.equals(zone); // none is no zone
+                    case ZONE -> !zone.isEmpty() && name.equals(zone); // an empty zone matches no scope
                 };
     }
 

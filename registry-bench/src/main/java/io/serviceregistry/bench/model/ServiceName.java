@@ -2,7 +2,7 @@ package io.serviceregistry.bench.model;
 
 import java.util.Comparator;
 
-/** Names a service. */
+/** The identity of a service in the model: its namespace and its name. */
 public record ServiceName(String namespace, String service) implements Comparable<ServiceName> {
     private static final Comparator<ServiceName> ORDER =
             Comparator.comparing(ServiceName::namespace).thenComparing(ServiceName::service);

@@ -20,11 +20,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What there is between two commands: the tables of docs/model.md, their rows in the form in which a snapshot has them. */
+/** The mutable state of the model: the tables of docs/model.md, with rows in the snapshot format. */
 final class State {
     static final int FIRST_LEVEL = 1;
 
-    /** The settings until a leader's are in the log: the node's defaults. */
+    /** The node's default settings, which apply until a leader writes its own to the log. */
     private static final ClusterSettings DEFAULTS = ClusterSettings.newBuilder()
             .setGraceMillis(5_000)
             .setRequestWindowMillis(600_000)
@@ -36,7 +36,7 @@ final class State {
             .setMaxHoldMillis(600_000)
             .build();
 
-    /** A request's identity. */
+    /** The deduplication key of a request. */
     record RequestKey(String client, long sequence) implements Comparable<RequestKey> {
         @Override
         public int compareTo(RequestKey other) {
@@ -69,10 +69,12 @@ final class State {
     final SortedMap<String, ClientRecord> clients = new TreeMap<>();
     final NavigableMap<RequestKey, RequestRecord> requests = new TreeMap<>();
 
-    /** The commands of requests; none of those that a snapshot told of, which has no more than a fingerprint of the node's own. */
+    /**
+     * The command of each deduplicated request. Absent for requests loaded from a snapshot, which stores only a node-specific fingerprint.
+     */
     final Map<RequestKey, LoggedCommand> commands = new HashMap<>();
 
-    /** When something ends that lasts so long; 0 is never in both. */
+    /** Returns the registry time after a duration, or 0 (never) if the duration is 0. */
     long end(long afterMillis) {
         return afterMillis == 0 ? 0 : nowMillis + afterMillis;
     }
@@ -119,7 +121,7 @@ final class State {
         return new RequestKey(request.getClientId(), request.getSequence());
     }
 
-    /** Takes over a snapshot, record by record. */
+    /** Loads the state from the records of a snapshot. */
     void load(List<SnapshotRecord> records) {
         records.forEach(this::load);
     }

@@ -29,7 +29,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** One command that has passed the gates: the table of commands of docs/model.md, row by row. Lives for one command. */
+/**
+ * Executes one command on the model, after it has passed authorization and deduplication. Follows the command table in docs/model.md. Each
+ * command uses a new instance.
+ */
 final class Step {
     private static final int MAX_REPLACED = 100_000;
     private static final int MAX_WIDE = 1_000;
@@ -129,7 +132,7 @@ final class Step {
         };
     }
 
-    /** What the command did, if it did anything; the revision has to be moved before. */
+    /** Returns the changes that the command made to instances. The caller must advance the revision first. */
     List<Change> changes() {
         List<Change> changes = new ArrayList<>();
         touched.forEach((name, first) -> changes.add(
@@ -473,7 +476,7 @@ final class Step {
         return Refusals.DONE;
     }
 
-    /** Touches the instances for which another override holds afterwards, or none. */
+    /** Applies a change to the status overrides, and marks as modified each instance whose effective override changes. */
     private void change(Scope scope, Runnable change) {
         List<InstanceRecord> members = state.services.values().stream()
                 .flatMap(service -> service.values().stream())
@@ -512,7 +515,7 @@ final class Step {
         grants.endDue();
     }
 
-    /** Those of a service whose lapses are remembered, and who still have their leases. */
+    /** Returns the instances of a service that have a recorded lease expiry and have not been removed. */
     private List<InstanceRecord> lapsedOf(ServiceName service) {
         return storms.of(service).stream()
                 .flatMap(lapse -> Stream.ofNullable(state.leases.get(lapse.getLeaseId())))
@@ -529,7 +532,7 @@ final class Step {
         }
     }
 
-    /** A hold that has waited for so many ends; the lapsed have their time to removal again. */
+    /** Ends a service's self-preservation if enough instances are alive again, and restarts the removal delay of its expired instances. */
     private void releaseWithEnough(ServiceName service) {
         if (storms.hasEnough(service)) {
             for (InstanceRecord instance : lapsedOf(service)) {
@@ -544,7 +547,10 @@ final class Step {
         touch(name, state.find(name).map(looks::withoutLease), reason);
     }
 
-    /** What it was before the first touch counts; the reason of the last one does, unless that is a hold. */
+    /**
+     * Marks an instance as modified. Keeps the earliest previous state and the latest reason, except that HELD never replaces another
+     * reason.
+     */
     private void touch(InstanceName name, Optional<Instance> before, ChangeReason reason) {
         Touched first = touched.putIfAbsent(name, new Touched(before, reason));
         if (first != null && reason != ChangeReason.CHANGE_REASON_HELD) {

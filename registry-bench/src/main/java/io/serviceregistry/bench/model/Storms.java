@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The section on storms of docs/model.md, over the tables of a state. Counts by looking at everything. */
+/** Models self-preservation after a mass lease expiry, as specified in docs/model.md. Computes every count by scanning the whole state. */
 final class Storms {
-    /** Since this level a place has to be silent for a hold. */
+    /** The feature level from which self-preservation requires a whole zone, or the whole registry, to be unresponsive. */
     private static final int SILENT_PLACES = 3;
 
     private static final long MEMORY_MILLIS = 60_000;
@@ -30,7 +30,7 @@ final class Storms {
         return state.holds.containsKey(service);
     }
 
-    /** Whether a lapsed lease is one that a hold is for. */
+    /** Returns true if self-preservation retains the instance of an expired lease. */
     boolean keeps(long leaseId, ServiceName service) {
         return state.lapses.containsKey(leaseId) && holds(service);
     }
@@ -92,7 +92,7 @@ final class Storms {
                         .build());
     }
 
-    /** Whether as many are alive as a hold was to wait for. */
+    /** Returns true if a service in self-preservation has reached the number of live instances that ends it. */
     boolean hasEnough(ServiceName service) {
         HoldRecord hold = state.holds.get(service);
         return hold != null && hold.getEnough() != 0 && living(service).count() >= hold.getEnough();
@@ -112,14 +112,17 @@ final class Storms {
                 .toList();
     }
 
-    /** The lapses of a service that count. */
+    /** Returns the recorded lease expiries of a service. */
     List<LapseRecord> of(ServiceName service) {
         return state.lapses.values().stream()
                 .filter(lapse -> State.serviceOf(lapse).equals(service))
                 .toList();
     }
 
-    /** The services that are not held, with somebody to keep who lapsed in one of these zones or the registry, where that is silent. */
+    /**
+     * Returns the services not yet in self-preservation that still have an expired instance in an unresponsive zone among {@code zones}, or
+     * anywhere if the whole registry is unresponsive.
+     */
     SortedSet<ServiceName> strickenIn(SortedSet<String> zones) {
         boolean everywhere = isSilent("");
         Set<String> silent = zones.stream().filter(this::isSilent).collect(Collectors.toSet());
@@ -130,7 +133,7 @@ final class Storms {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** How many must be alive for a service to need no hold; 0 when so many are. */
+    /** Returns the number of live instances that a service needs to avoid self-preservation, or 0 if it already has that many. */
     long enough(ServiceName service) {
         List<LapseRecord> lapses = of(service);
         long silentSince = lapses.stream()
@@ -148,7 +151,7 @@ final class Storms {
         return 100 * living < left * had ? (left * had + 99) / 100 : 0;
     }
 
-    /** Whether a zone is silent, or the registry, which is the zone without a name. */
+    /** Returns true if most leases in a zone, and in most of its services, have expired. An empty zone name means the whole registry. */
     private boolean isSilent(String zone) {
         Map<ServiceName, Long> lapses = state.lapses.values().stream()
                 .filter(lapse -> lapse.getCountsUntilMillis() > state.nowMillis || holds(State.serviceOf(lapse)))

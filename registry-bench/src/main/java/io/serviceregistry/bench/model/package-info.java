@@ -1,7 +1,6 @@
 /**
- * The registry as docs/model.md specifies it: a sequential program over the entries of the log, written without the node's code,
- * so that a defect there has no twin here. It is made to be read and to be right, not to be fast. Everything is confined to one
- * thread.
+ * A sequential reference model of the registry's state machine, as specified in docs/model.md. It shares no code with the node, so that a
+ * bug in the node is not repeated here, and favors readability over speed. Not thread-safe.
  */
 @NullMarked
 package io.serviceregistry.bench.model;

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** The ways in which a file is damaged. Files are changed in place, so a running node sees the damage too. */
+/** The kinds of file corruption that can be injected. Files are changed in place, so a running node sees the corruption too. */
 enum Corruption {
     BIT_FLIP((file, offset, random) ->
             change(file, offset, 1, bytes -> bytes[0] = (byte) (bytes[0] ^ (1 << random.nextInt(Byte.SIZE))))),
@@ -35,14 +35,14 @@ enum Corruption {
         void apply(Path file, long offset, RandomGenerator random) throws IOException;
     }
 
-    @SuppressWarnings("ImmutableEnumChecker") // stateless lambdas
+    @SuppressWarnings("ImmutableEnumChecker") // the actions are stateless lambdas
     private final Action action;
 
     Corruption(Action action) {
         this.action = action;
     }
 
-    /** Damages a file. The first changed byte is at or before {@code offset}. */
+    /** Corrupts a file. The first changed byte is at or before {@code offset}. */
     void apply(Path file, long offset, RandomGenerator random) throws IOException {
         action.apply(file, offset, random);
     }

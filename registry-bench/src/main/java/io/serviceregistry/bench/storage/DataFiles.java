@@ -20,7 +20,7 @@ record DataFiles(Path directory) {
     /** A copy of the low-water mark is a magic number, a term and an index, followed by their CRC-32C. */
     private static final int MARK_BYTES = 3 * Long.BYTES;
 
-    /** Returns the non-empty files in the order of their paths, without those that a repair has set aside. */
+    /** Returns the non-empty files sorted by path, except for the damaged files that a repair has moved aside. */
     List<Path> all() throws IOException {
         List<Path> files = new ArrayList<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {

@@ -16,10 +16,11 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Damages one file of a data directory at a time, and counts the damage by the type of file. Not thread-safe.
+ * Corrupts one file of a data directory at a time, and counts the corruptions by file type. Not thread-safe.
  *
- * <p>If log entries above the low-water mark vanish, no node can distinguish that from a power cut before their fsync: the disk
- * has lied. Unless the caller allows it, such entries are therefore only hit by bit flips, or together with an entry below the mark.
+ * <p>If log entries above the low-water mark vanish, a node cannot distinguish that from a power loss before their fsync, as with a disk
+ * that ignores fsync. Unless the caller allows it, such entries are therefore only hit by bit flips, or together with an entry below the
+ * mark.
  */
 public final class FileDamage {
     private static final int MAX_ATTEMPTS = 10; // a running node renames and deletes files
@@ -32,11 +33,11 @@ public final class FileDamage {
     }
 
     /**
-     * Damages a file and returns a description. Half of the calls choose a log segment or a snapshot, the others a metadata file.
-     * In each half, the types of file take turns.
+     * Corrupts a random file and returns a description. Half of the calls choose a log segment or a snapshot, the others a metadata file.
+     * Within each half, the least often corrupted file type is chosen.
      *
-     * @param mayLookTorn whether the damage may look like a torn write, which is safe only if a majority keeps its logs without
-     *     this node
+     * @param mayLookTorn whether the corruption may resemble a torn write, which is safe only if a majority without this node has intact
+     *     logs
      */
     public String anyFile(Path directory, boolean mayLookTorn) {
         DataFiles files = new DataFiles(directory);
@@ -55,7 +56,7 @@ public final class FileDamage {
         }
     }
 
-    /** Damages the log of a stopped node at or before an entry, or at its start if the entry is purged. Returns a description. */
+    /** Corrupts the Raft log of a stopped node at or before an entry, or at its start if the entry is purged. Returns a description. */
     public String logBefore(Path directory, long index) {
         DataFiles files = new DataFiles(directory);
         try {
@@ -69,7 +70,7 @@ public final class FileDamage {
         }
     }
 
-    /** Returns how often each type of file was damaged. */
+    /** Returns the number of corruptions per file type. */
     public Map<String, Integer> counts() {
         return Collections.unmodifiableMap(counts);
     }
@@ -87,7 +88,7 @@ public final class FileDamage {
         return any(candidates.stream().filter(file -> type(file).equals(type)).toList());
     }
 
-    /** Damages a segment at or before the start of the entry {@code limit}; a bit flip may also hit the body of that entry. */
+    /** Corrupts a log segment at or before the start of entry {@code limit}. A bit flip may also hit the body of that entry. */
     private String damage(SegmentFile segment, long limit) throws IOException {
         List<LogRecord> records = segment.records();
         Optional<LogRecord> last =

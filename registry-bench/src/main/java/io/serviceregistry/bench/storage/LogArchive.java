@@ -67,8 +67,7 @@ public final class LogArchive implements AutoCloseable {
             }
             return entries;
         } catch (IOException e) {
-            return entries; // the file was renamed, purged or unmounted; the next call or another node supplies the
-            // rest
+            return entries; // the file was renamed, purged or unmounted; a later call copies the rest
         }
     }
 

@@ -14,16 +14,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Counts the repairs that nodes have logged. The metrics count them too, but need the HTTP server, which slows down every
- * restart. Not thread-safe.
+ * Counts the storage repairs that nodes have logged. The metrics count them too, but need the HTTP server, which slows down every restart.
+ * Not thread-safe.
  */
 public final class Repairs {
-    /** The kinds of repair, each with a part of its warning. The first kind that matches counts. */
+    /** The kinds of storage repair, each with a substring of its log message. A line counts for the first kind that matches. */
     public enum Kind {
         TORN_WRITE("Truncated a torn write"),
-        /** The node has lost entries, and is behind the voting fence until the leader has restored them. */
+        /** The node has lost log entries, and must not vote until the leader has restored them. */
         LOG_FROM_LEADER("Repairing it from the leader"),
-        /** The node's other files hold every entry. */
+        /** The Raft storage was damaged, but the node's other files still hold every entry. */
         LOG_WITHOUT_LOSS("The Raft storage is damaged"),
         METADATA(" the damaged ");
 
@@ -58,12 +58,12 @@ public final class Repairs {
         return found;
     }
 
-    /** Returns the sums of all that {@link #readNew} has returned. */
+    /** Returns the totals of the repairs that {@link #readNew} has returned so far. */
     public Map<Kind, Integer> totals() {
         return new EnumMap<>(totals);
     }
 
-    /** Counts the warnings in the complete lines after a position, and returns the length of these lines. */
+    /** Counts the repair warnings in the complete lines after a file position, and returns the length of these lines in bytes. */
     private static int count(Path file, long position, Map<Kind, Integer> found) {
         try (InputStream in = Files.newInputStream(file)) {
             in.skipNBytes(position);

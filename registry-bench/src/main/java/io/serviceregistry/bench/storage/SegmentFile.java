@@ -32,7 +32,7 @@ record SegmentFile(Path path, long first, long last) {
     private static final int LOG_DATA = 1;
 
     /**
-     * A record with a valid checksum.
+     * A record of a Raft log segment with a valid checksum.
      *
      * @param offset the position of its first byte in the file
      * @param end the position after its last byte

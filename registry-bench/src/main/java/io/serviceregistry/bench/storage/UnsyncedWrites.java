@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Tears the writes that were not on the disk at a power cut. A sector is unsynced if the page cache and the disk differ in it,
- * so no synced byte can be lost, whichever file it is in.
+ * Simulates torn writes at a power cut. A sector counts as unsynced if it differs between the page cache and the disk, so data that was
+ * fsynced is never lost, in any file.
  */
 public final class UnsyncedWrites {
     private record CachedFile(Path name, Object inode, byte[] content) {}
@@ -25,7 +25,7 @@ public final class UnsyncedWrites {
         this.files = files;
     }
 
-    /** Reads the files of a killed node that were modified at or after {@code since}, as the page cache has them. */
+    /** Reads from the page cache the files of a killed node that were modified at or after {@code since}. */
     public static UnsyncedWrites read(Path directory, FileTime since) throws IOException {
         List<CachedFile> files = new ArrayList<>();
         for (Path file : new DataFiles(directory).all()) {
@@ -37,8 +37,8 @@ public final class UnsyncedWrites {
     }
 
     /**
-     * Writes each unsynced sector with a probability of one half to the directory as the disk has it. The other sectors keep
-     * their old content, which is zero beyond the old end of a file. A file whose name was not synced stays lost.
+     * Writes each unsynced sector, with a probability of one half, to the directory recovered from the disk. The other sectors keep their
+     * old content, which is zero beyond the old end of a file. A file whose directory entry was not synced stays lost.
      */
     public void tear(Path directory, RandomGenerator random) throws IOException {
         for (CachedFile cached : files) {
@@ -60,7 +60,7 @@ public final class UnsyncedWrites {
                     out.write(cached, from, to - from);
                 }
             }
-            out.getFD().sync(); // otherwise the next cut would find these sectors unsynced
+            out.getFD().sync(); // otherwise the next power cut would find these sectors unsynced
         }
     }
 

@@ -1,6 +1,6 @@
 /**
- * The files in a node's data directory, as fault runs need them: reading the log, tearing unsynced writes and damaging files.
- * The formats are parsed here, independently of the node's code.
+ * Access to a node's data directory for robustness tests: reading the Raft log, tearing unsynced writes and corrupting files. The file
+ * formats are parsed independently of the node's code.
  */
 @NullMarked
 package io.serviceregistry.bench.storage;

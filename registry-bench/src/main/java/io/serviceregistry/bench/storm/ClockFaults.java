@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Wall clocks jump, by a second up to eleven days, forward or back, and later jump home. Nothing less is owed to anybody: no
- * promise may go by a wall clock.
+ * Clock faults: wall clocks jump forward or back by one second to eleven days, and are later reset. All guarantees must still hold, because
+ * none may depend on a wall clock.
  */
 public final class ClockFaults {
     private static final double MOST_DIGITS = 6;
 
-    /** Those of a minority, and those of all, each by a time of its own. */
+    /** Clock jumps on a minority of the nodes and on all nodes, each node with its own offset. */
     public static final List<Kind> ALL = List.of(
             Kind.of("jump of the wall clock", Reach.MINORITY, ClockFaults::jump),
             Kind.of("wall clocks apart", Reach.ALL, ClockFaults::jump));
@@ -22,7 +22,7 @@ public final class ClockFaults {
 
     private static Injury jump(Ground ground, List<String> victims, RandomGenerator random) {
         victims.forEach(node -> {
-            // As likely by seconds as by days.
+            // Log-uniform, so that jumps of seconds are as likely as jumps of days.
             long seconds = (long) Math.pow(10, random.nextDouble(MOST_DIGITS));
             ground.clocks().move(node, Duration.ofSeconds(random.nextBoolean() ? seconds : -seconds));
         });

@@ -13,17 +13,17 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** What disks do to those who write. */
+/** Disk faults: slow or failing fsync, failing writes and a full disk. */
 public final class DiskFaults {
-    /** Exit code DISK_FAILED of docs/runbooks.md. */
+    /** The node's exit code for a disk failure; see docs/runbooks.md. */
     private static final int DISK_FAILED = 72;
 
     private static final Duration ENDS_WITHIN = Duration.ofSeconds(30);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
 
-    /** By faults in the system calls of a node. */
+    /** The disk faults that strace injects into the system calls of a node. */
     public static final List<Kind> TRACED = List.of(
-            // Each force of the log takes 0.2 to 1 s longer.
+            // Delays each fsync of the Raft log by 0.2 to 1 s.
             Kind.of("slow fdatasync", Reach.ONE, (ground, victims, random) -> {
                 ground.attack(victims.get(0));
                 Strace slow = Strace.attach(
@@ -45,7 +45,7 @@ public final class DiskFaults {
                                     "-e",
                                     "inject=fdatasync:error=EIO:when=1"))
                     .alone(),
-            // There is no space for what is written to the log.
+            // Fails each write to the open log segment with ENOSPC.
             Kind.of(
                             "failing write of the log",
                             Reach.ONE,
@@ -62,13 +62,13 @@ public final class DiskFaults {
 
     private DiskFaults() {}
 
-    /** The disk of a node, a small one, is filled to the last byte, and emptied once the node has ended of it. */
+    /** Returns a fault that fills a node's small disk completely, and frees the space after the node has exited. */
     public static Kind full(String node, SmallDisk disk) {
         return Kind.of("full disk", Reach.ONE, (ground, victims, random) -> {
                     ground.attack(node);
                     ground.mayEnd(node);
                     disk.fill();
-                    ground.growLog(); // the log has some space that it took in advance
+                    ground.growLog(); // uses up the space that the log has preallocated
                     return deadly(ground, node, disk::empty);
                 })
                 .alone()
@@ -81,12 +81,15 @@ public final class DiskFaults {
         return deadly(ground, node, Strace.attach(ground.process(node).pid(), options)::close);
     }
 
-    /** A fault that a node has to end of, with the exit code for it: it does when it writes, which it does not when it is cut off. */
+    /**
+     * Returns a fault that must make the node exit with {@link #DISK_FAILED}. The node only notices it on a write, so it must not be
+     * partitioned.
+     */
     private static Injury deadly(Ground ground, String node, Runnable undo) {
         return new Injury(Duration.ofSeconds(1), () -> {
             awaitEnd(ground, node);
             undo.run();
-            awaitEnd(ground, node); // who is traced may be seen to have ended only once it is let go
+            awaitEnd(ground, node); // the exit of a traced process may only show after strace detaches
             Optional<String> wrong = judge(ground, node);
             ground.restart(node);
             return wrong;

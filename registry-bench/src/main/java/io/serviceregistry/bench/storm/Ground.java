@@ -10,51 +10,50 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster as faults see it. Used by one thread. */
+/** The cluster into which faults are injected. Not thread-safe. */
 public interface Ground {
-    /** The nodes, sick or not. */
+    /** Returns the ids of all nodes, including the faulty ones. */
     List<String> nodes();
 
-    /** The node that led a moment ago; empty while none is seen to lead. */
+    /** Returns the most recently observed leader, or empty if no leader is known. */
     Optional<String> leader();
 
-    /** A fault is aimed at a node: less is owed to those who asked it. */
+    /** Marks a node as the target of a fault, which weakens the guarantees checked for requests sent to it. */
     void attack(String node);
 
-    /** A node may end by itself from now on, until it is started again. */
+    /** Allows a node to exit without causing a violation, until it is restarted. */
     void mayEnd(String node);
 
-    /** The process of a node. */
     ServerProcess process(String node);
 
-    /** Kills nodes at one moment. */
+    /** Kills the nodes simultaneously. */
     default void kill(List<String> nodes) {
         nodes.forEach(this::attack);
         nodes.forEach(this::mayEnd);
         ServerProcess.killAll(nodes.stream().map(this::process).toList());
     }
 
-    /** Starts a node that has ended. */
+    /** Restarts a node that has exited. */
     void restart(String node);
 
-    /** Where a node has its data. */
+    /** Returns the data directory of a node. */
     Path data(String node);
 
-    /** Has the cluster write some megabytes of log. */
+    /** Makes the cluster write a few megabytes to its Raft log. */
     void growLog();
 
-    /** The network between the nodes; faults of the network are only done where there is one. */
+    /** Returns the network between the nodes. Only available if the scenario has set up network namespaces. */
     NetworkNamespaces network();
 
-    /** Where a node listens, for clients and for others. */
+    /** Returns the addresses on which a node listens for clients and peers. */
     List<InetSocketAddress> listens(String node);
 
-    /** The wall clocks of the nodes; they are only moved where that can be done. */
+    /** Returns the wall clocks of the nodes. Only available if the scenario has set up libfaketime. */
     MovableClocks clocks();
 
-    /** The disks of the nodes; power is only cut where that can be done. */
+    /** Returns the disks of the nodes. Only available if the scenario has set up disks for power cuts. */
     PowerDisks disks();
 
-    /** Lets a moment pass. */
+    /** Blocks the calling thread for the given time. */
     void elapse(Duration time);
 }

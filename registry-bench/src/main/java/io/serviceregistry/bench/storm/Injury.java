@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One fault that was done and is to be undone.
+ * A fault that has been injected and must be healed later.
  *
- * @param lasts how long it should last
- * @param undo undoes it; tells what the nodes did not do under it and should have
+ * @param lasts how long the fault should last
+ * @param undo heals the fault, and returns a description if a node did not react to it as required
  */
 public record Injury(Duration lasts, Supplier<Optional<String>> undo) {
-    /** One that is undone by a few steps, and asks nothing of the nodes. */
+    /** Returns a fault that requires no particular reaction from the nodes. */
     static Injury of(Duration lasts, Runnable undo) {
         return new Injury(lasts, () -> {
             undo.run();

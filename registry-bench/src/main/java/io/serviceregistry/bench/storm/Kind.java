@@ -6,35 +6,34 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A kind of fault.
+ * A type of fault that can be injected into a cluster.
  *
- * @param text what it is, for people
- * @param deed does it, to nodes that all serve, as many as the reach says
- * @param isOfNetwork whether it is one of the network between the nodes
- * @param bearsCompany whether another may be done at the same time: not beside one of all nodes, nor where a node has to notice this
- *     one
- * @param only the only node that it can be done to; empty when any will do
+ * @param text a human-readable name
+ * @param deed injects the fault into healthy nodes, which are chosen according to {@code reach}
+ * @param isOfNetwork whether the fault affects the network between the nodes
+ * @param bearsCompany whether another fault may run concurrently; false if this one affects all nodes, or if a node must detect it
+ * @param only the only node that supports this fault, or empty if any node does
  */
 public record Kind(
         String text, Reach reach, Deed deed, boolean isOfNetwork, boolean bearsCompany, Optional<String> only) {
-    /** Whom it is done to. */
+    /** The nodes into which a fault is injected. */
     public enum Reach {
-        /** The leader. */
+        /** The current leader. */
         LEADER,
-        /** One that does not lead. */
+        /** One node other than the leader. */
         FOLLOWER,
-        /** One node, whichever. */
+        /** Any one node. */
         ONE,
         /** Any minority of the nodes. */
         MINORITY,
-        /** All nodes. */
+        /** All nodes of the cluster. */
         ALL
     }
 
-    /** How it is done. */
+    /** The action that injects a fault. */
     @FunctionalInterface
     public interface Deed {
-        /** Does it. */
+        /** Injects the fault into the given nodes, and returns a handle for healing it. */
         Injury inflict(Ground ground, List<String> victims, RandomGenerator random);
     }
 
@@ -54,12 +53,15 @@ public record Kind(
         return new Kind(text, reach, deed, isOfNetwork, bearsCompany, Optional.of(node));
     }
 
-    /** Whether two can be done at once, to one node even: one of its network, and one of its process, its disk or its clock. */
+    /**
+     * Returns true if both faults may run concurrently, even on one node: one must be a network fault, the other a process, disk or clock
+     * fault.
+     */
     public boolean overlaps(Kind other) {
         return bearsCompany && other.bearsCompany && isOfNetwork != other.isOfNetwork;
     }
 
-    /** A time between two, drawn by lot. */
+    /** Returns a random duration between the two bounds, inclusive. */
     static Duration between(long leastMillis, long mostMillis, RandomGenerator random) {
         return Duration.ofMillis(random.nextLong(leastMillis, mostMillis + 1));
     }

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
-/** Orders drawn by lot. */
+/** Shuffles collections reproducibly. */
 public final class Lots {
     private Lots() {}
 
-    /** The same in another order, which one seed decides. */
+    /** Returns a shuffled copy, using one value of {@code random} as the seed. */
     public static <T> List<T> shuffled(Collection<T> things, RandomGenerator random) {
         List<T> shuffled = new ArrayList<>(things);
         Collections.shuffle(shuffled, new Random(random.nextLong()));

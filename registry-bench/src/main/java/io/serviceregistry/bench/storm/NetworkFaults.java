@@ -9,37 +9,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What happens to the links between nodes; clients reach all of them all the while. */
+/** Network faults between nodes. Clients can still reach every node during these faults. */
 public final class NetworkFaults {
     private static final long LEAST_MILLIS = 1_000;
     private static final long MOST_MILLIS = 8_000;
     private static final int FLAPS = 4;
     private static final Duration RESET = Duration.ofMillis(300);
 
-    /** The leader is cut off. */
+    /** Partitions the leader from all other nodes. */
     public static final Kind LEADER_ISOLATED = kind(
             "isolation of the leader", Reach.LEADER, (ground, victims, random) -> cutOff(ground, victims, true, true));
 
-    /** All but slow links, which take more of the machine. */
+    /** All network faults except {@link #SLOW_LINKS}, which has additional requirements on the machine. */
     public static final List<Kind> ALL = List.of(
             LEADER_ISOLATED,
             kind("partition", Reach.MINORITY, (ground, victims, random) -> cutOff(ground, victims, true, true)),
             kind("bridge", Reach.ALL, NetworkFaults::bridge),
             kind("ring", Reach.ALL, NetworkFaults::ring),
-            // A node is heard and hears nothing.
+            // Asymmetric partition: a node can send to its peers, but receives nothing from them.
             kind("one-way in", Reach.ONE, (ground, victims, random) -> cutOff(ground, victims, true, false)),
-            // A node hears and is not heard.
+            // Asymmetric partition: a node receives from its peers, but cannot send to them.
             kind("one-way out", Reach.ONE, (ground, victims, random) -> cutOff(ground, victims, false, true)),
             kind("packet loss", Reach.ONE, (ground, victims, random) -> {
                 int percent = random.nextInt(5, 31);
                 fromOthers(ground, victims, (other, node) -> ground.network().lose(other, node, percent));
             }),
-            // Every packet to a node resets its connection.
+            // Every packet from a peer to the node resets its TCP connection.
             kind(
                     "connection resets",
                     Reach.ONE,
                     (ground, victims, random) -> fromOthers(ground, victims, ground.network()::reset)),
-            // What a node sends waits in a queue, for up to 0.4 s, as on a line that is too narrow.
+            // Limits a node's outgoing bandwidth, so that its packets are queued for up to 0.4 s.
             Kind.of("delay on a narrow line", Reach.ONE, (ground, victims, random) -> {
                         ground.attack(victims.get(0));
                         ground.network().narrow(victims.get(0), random.nextInt(500, 2_000));
@@ -49,8 +49,8 @@ public final class NetworkFaults {
             Kind.of("flapping link", Reach.ONE, NetworkFaults::flap).ofNetwork());
 
     /**
-     * All that a node and the others say to each other takes 10 to 200 ms each way, and up to half as much again, as if it stood
-     * on another continent. Connections that there are when it begins and ends are reset.
+     * Delays all traffic between one node and its peers by 10 to 200 ms in each direction, plus up to 50% jitter, like an intercontinental
+     * link. Existing connections are reset when the fault starts and ends.
      */
     public static final Kind SLOW_LINKS =
             Kind.of("slow links", Reach.ONE, NetworkFaults::slow).ofNetwork();
@@ -65,7 +65,7 @@ public final class NetworkFaults {
         void harm(String from, String to);
     }
 
-    /** One that lasts for some seconds, and that joining all nodes again undoes. */
+    /** Returns a network fault that lasts 1 to 8 s, and is healed by clearing the firewall rules of all nodes. */
     private static Kind kind(String text, Reach reach, Harm harm) {
         return Kind.of(text, reach, (ground, victims, random) -> {
                     harm.to(ground, victims, random);
@@ -78,7 +78,7 @@ public final class NetworkFaults {
         return Kind.between(LEAST_MILLIS, MOST_MILLIS, random);
     }
 
-    /** Cuts what goes to these nodes from the others, what comes from them, or both. */
+    /** Drops the traffic from the other nodes to these nodes ({@code in}), in the opposite direction ({@code out}), or both. */
     private static void cutOff(Ground ground, List<String> nodes, boolean in, boolean out) {
         fromOthers(ground, nodes, (other, node) -> {
             if (in) {
@@ -103,7 +103,7 @@ public final class NetworkFaults {
         ground.network().cut(from, to);
     }
 
-    /** Two halves that only one node sees both of. */
+    /** Splits the cluster into two halves, with one bridge node that can still reach both. */
     private static void bridge(Ground ground, List<String> victims, RandomGenerator random) {
         int half = victims.size() / 2;
         List<String> shuffled = Lots.shuffled(victims, random);
@@ -115,7 +115,10 @@ public final class NetworkFaults {
         }
     }
 
-    /** Each node sees two others only: of three this is one link that is cut, of five a ring of overlapping majorities. */
+    /**
+     * Connects each of five nodes only to its two neighbours, which forms a ring of overlapping majorities. With three nodes, cuts one
+     * link.
+     */
     private static void ring(Ground ground, List<String> victims, RandomGenerator random) {
         List<String> ring = Lots.shuffled(victims, random);
         int size = ring.size();
@@ -131,7 +134,7 @@ public final class NetworkFaults {
         }
     }
 
-    /** A node is cut off and joined again, every 0.2 to 1 s. */
+    /** Repeatedly partitions and reconnects a node, switching every 0.2 to 1 s. */
     private static Injury flap(Ground ground, List<String> victims, RandomGenerator random) {
         for (int i = 0; i < FLAPS; i++) {
             cutOff(ground, victims, true, true);

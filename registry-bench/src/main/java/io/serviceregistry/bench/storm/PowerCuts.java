@@ -15,15 +15,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Power that is cut: what a node had not forced to its disk is gone. Nothing acknowledged is, nobody votes twice, and every node comes
- * back by itself.
+ * Power loss faults, which discard data that a node has not fsynced. No acknowledged write may be lost, no node may vote twice in a term,
+ * and every node must recover without manual repair.
  */
 public final class PowerCuts {
     private static final Duration LONGEST_ELECTION = Duration.ofSeconds(10);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
     private static final String VOTE_FILE = "raft-meta";
 
-    /** Cuts that hit one node, or hit the nodes at different times. */
+    /** Power cuts that hit one node, or hit the nodes at different times. */
     public static final List<Kind> PARTIAL = List.of(
             Kind.of("power cut of the leader", Reach.LEADER, PowerCuts::cut),
             Kind.of("power cut of a follower", Reach.FOLLOWER, PowerCuts::cut),
@@ -34,7 +34,7 @@ public final class PowerCuts {
 
     private PowerCuts() {}
 
-    /** Cuts the power of the nodes at the same instant. Undoing the result restarts them. */
+    /** Cuts the power of the nodes at the same instant. Healing the returned fault restarts them. */
     public static Injury cut(Ground ground, List<String> nodes, RandomGenerator random) {
         nodes.forEach(ground::attack);
         nodes.forEach(ground::mayEnd);
@@ -42,7 +42,9 @@ public final class PowerCuts {
         return Injury.of(Kind.between(0, 2_000, random), () -> nodes.forEach(ground::restart));
     }
 
-    /** The vote is on a disk, or it is not; if not, the node may vote again. */
+    /**
+     * Cuts the power of the leader, then of all followers as soon as one has voted. A node that had not fsynced its vote could vote again.
+     */
     private static Injury cutAfterVote(Ground ground, List<String> leader, RandomGenerator random) {
         List<String> followers =
                 ground.nodes().stream().filter(node -> !leader.contains(node)).toList();
@@ -56,7 +58,7 @@ public final class PowerCuts {
         return Injury.of(rest.lasts(), () -> ground.nodes().forEach(ground::restart));
     }
 
-    /** When each node's file of term and vote was written last. */
+    /** Returns the last modification time of each node's Raft term and vote file. */
     private static Map<String, FileTime> votes(Ground ground, List<String> nodes) {
         Map<String, FileTime> times = new HashMap<>();
         for (String node : nodes) {
@@ -65,7 +67,7 @@ public final class PowerCuts {
                     times.put(node, Files.getLastModifiedTime(file));
                 }
             } catch (IOException | UncheckedIOException e) {
-                times.remove(node); // it is being replaced: that is a vote too
+                times.remove(node); // the file is being replaced, which also indicates a vote
             }
         }
         return times;

@@ -5,33 +5,33 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What happens to processes. */
+/** Process faults: crashes, pauses and restarts of nodes. */
 public final class ProcessFaults {
     private static final int SUCCESSION = 3;
 
-    /** SIGKILL, and started again after up to 3 s. */
+    /** Kills a minority of the nodes with SIGKILL, and restarts them after up to 3 s. */
     public static final Kind KILL = Kind.of("kill", Reach.MINORITY, (ground, victims, random) -> {
         ground.kill(victims);
         return Injury.of(Kind.between(0, 3_000, random), () -> victims.forEach(ground::restart));
     });
 
-    /** SIGSTOP for 0.3 to 8 s: shorter than an election timeout, and longer than a lease. */
+    /** Pauses a minority with SIGSTOP for 0.3 to 8 s, which ranges from less than an election timeout to more than a lease TTL. */
     public static final Kind PAUSE = Kind.of(
             "pause",
             Reach.MINORITY,
             (ground, victims, random) -> pause(ground, victims, Kind.between(300, 8_000, random)));
 
-    /** All killed, and started again after three times the longest TTL of the load: no lease may lapse meanwhile. */
+    /** Kills all nodes, and restarts them after three times the workload's longest TTL. No lease may expire because of the outage. */
     public static final Kind OUTAGE = Kind.of("outage", Reach.ALL, (ground, victims, random) -> {
         ground.kill(victims);
         return Injury.of(Duration.ofSeconds(15), () -> victims.forEach(ground::restart));
     });
 
-    /** Those of a storm. */
+    /** The process faults of the {@code storm} scenario. */
     public static final List<Kind> ALL = List.of(
             KILL,
             PAUSE,
-            // SIGTERM: it hands over what it has, ends, and is started again.
+            // Stops a node with SIGTERM, which lets it hand over its work before it exits, and restarts it.
             Kind.of("graceful restart", Reach.ONE, (ground, victims, random) -> {
                 victims.forEach(node -> {
                     ground.attack(node);
@@ -40,13 +40,13 @@ public final class ProcessFaults {
                 });
                 return Injury.of(Kind.between(0, 1_000, random), () -> victims.forEach(ground::restart));
             }),
-            // Started again in any order.
+            // Kills all nodes, and restarts them in random order.
             Kind.of("kill of all", Reach.ALL, (ground, victims, random) -> {
                 ground.kill(victims);
                 List<String> order = Lots.shuffled(victims, random);
                 return Injury.of(Kind.between(200, 3_000, random), () -> order.forEach(ground::restart));
             }),
-            // For longer than any lease.
+            // Pauses all nodes for 1 to 8 s, which can exceed the TTL of the workload's leases.
             Kind.of(
                     "pause of all",
                     Reach.ALL,
@@ -64,7 +64,7 @@ public final class ProcessFaults {
                 time, () -> victims.forEach(node -> ground.process(node).resume()));
     }
 
-    /** Whoever leads is killed and started again, three times, faster than nodes start. */
+    /** Kills and restarts the current leader three times, at intervals shorter than a node's startup time. */
     private static Injury killInSuccession(Ground ground, List<String> victims, RandomGenerator random) {
         for (int i = 0; i < SUCCESSION; i++) {
             String node = ground.leader().orElseGet(() -> victims.get(random.nextInt(victims.size())));

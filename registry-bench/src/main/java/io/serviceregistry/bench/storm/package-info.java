@@ -1,7 +1,7 @@
 /**
- * Kinds of faults, a family in each class: of processes, of disks, of the network between nodes. A {@link
- * io.serviceregistry.bench.storm.Kind} does a fault to a {@link io.serviceregistry.bench.storm.Ground}, and the {@link
- * io.serviceregistry.bench.storm.Injury} undoes it; what happens to the promises meanwhile is for others to judge.
+ * Fault injection (the nemesis, in Jepsen's terms) for processes, disks, clocks and the network. A
+ * {@link io.serviceregistry.bench.storm.Kind} injects a fault into a {@link io.serviceregistry.bench.storm.Ground}, and returns an
+ * {@link io.serviceregistry.bench.storm.Injury} that heals it. The checkers, not this package, verify the guarantees.
  */
 @NullMarked
 package io.serviceregistry.bench.storm;

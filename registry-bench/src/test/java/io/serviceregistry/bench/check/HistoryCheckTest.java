@@ -22,7 +22,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All judges together: a good run is clean, and a defect of any kind is found. */
+/** Tests all checkers together: a valid history is clean, and every kind of mutation is detected. */
 class HistoryCheckTest {
     private static final int RUNS = 12;
     private static final int OPERATIONS = 120;
@@ -41,7 +41,7 @@ class HistoryCheckTest {
         }
     }
 
-    /** A long run's nodes have snapshots and the end of the log only. */
+    /** After a long run, the nodes only have snapshots and the tail of the log. */
     @Test
     void whatIsOlderThanTheLogIsNotJudged() throws IOException {
         SimulatedRun run = SimulatedRun.of(1, OPERATIONS);
@@ -113,7 +113,7 @@ class HistoryCheckTest {
                 .containsExactly("AckedMeansDurable");
     }
 
-    /** Without logs, from calls, returns and results alone. */
+    /** The linearizability search uses no logs, only the calls, returns and results. */
     @Test
     void theSearchForAnOrderFindsItsShareByItself() throws IOException {
         for (HistoryMutation mutation : new HistoryMutation[] {

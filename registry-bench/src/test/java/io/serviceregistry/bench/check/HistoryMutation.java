@@ -22,9 +22,9 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Ways to make a good run a bad one, each of which breaks a promise by itself. */
+/** Mutations of a valid simulated run, each of which violates a guarantee on its own. */
 enum HistoryMutation {
-    /** A read shows a value that is not there. */
+    /** A read returns a value that was never written. */
     SWAPPED_VALUE {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -35,7 +35,7 @@ enum HistoryMutation {
             });
         }
     },
-    /** A living instance is shown as lapsed. */
+    /** A read returns a live instance as expired. */
     WRONG_LAPSE {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -52,7 +52,7 @@ enum HistoryMutation {
                     });
         }
     },
-    /** A read is answered from the state before the last write that was acknowledged. */
+    /** A read returns the state from before the last acknowledged write. */
     STALE_READ {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -76,7 +76,9 @@ enum HistoryMutation {
                             .setReturnNanos(operations.get(late).returnNanos())));
         }
 
-        /** An answered read of the same instance, between which and this one a write of it was answered. */
+        /**
+         * Returns an earlier read of the same instance, such that an update was acknowledged between it and the read at index {@code late}.
+         */
         private Optional<Op> older(List<Op> operations, int late) {
             Op read = operations.get(late);
             if (read.kind() != Op.Kind.GET) {
@@ -93,7 +95,7 @@ enum HistoryMutation {
                     .findFirst();
         }
     },
-    /** An acknowledged write is in no log. */
+    /** An acknowledged write is missing from all logs. */
     LOST_WRITE {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -110,7 +112,7 @@ enum HistoryMutation {
             });
         }
     },
-    /** What was applied was said not to be. */
+    /** A write that was applied is reported as not applied. */
     DISHONEST_ERROR {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -124,7 +126,7 @@ enum HistoryMutation {
                             .clearResponse());
         }
     },
-    /** Two registrations got one lease. */
+    /** Two registrations receive the same lease id. */
     SHARED_LEASE {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -138,7 +140,7 @@ enum HistoryMutation {
             });
         }
     },
-    /** A dead lease is renewed, or a living one is not. */
+    /** A renewal succeeds for an unknown or replaced lease, or fails for a valid one. */
     WRONG_RENEWAL {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -155,7 +157,7 @@ enum HistoryMutation {
             });
         }
     },
-    /** An update names another revision. */
+    /** An update returns the wrong revision. */
     WRONG_REVISION {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -169,7 +171,7 @@ enum HistoryMutation {
             });
         }
     },
-    /** An operation was called after it is known to have happened, and others too that come later in the log. */
+    /** An operation's call time is moved after the completion of operations that follow it in the log. */
     SHIFTED_TIME {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -183,17 +185,17 @@ enum HistoryMutation {
                             .setReturnNanos(operation.getReturnNanos() + 600_000_000_000L));
         }
     },
-    /** A watch was not told of something. */
+    /** A watch misses an event. */
     LOST_EVENT {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
             List<WatchPiece> watch = new ArrayList<>(run.watch());
-            watch.remove(changes(run, random)); // and the next one does not lead from where the reader is
+            watch.remove(changes(run, random)); // the next response then leaves a revision gap
             return Optional.of(
                     new Bad(SimulatedRun.history(run.operations(), watch), SimulatedRun.logs(run.entries())));
         }
     },
-    /** A watch was told something twice. */
+    /** A watch receives an event twice. */
     REPEATED_EVENT {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -204,7 +206,7 @@ enum HistoryMutation {
                     new Bad(SimulatedRun.history(run.operations(), watch), SimulatedRun.logs(run.entries())));
         }
     },
-    /** A watch was told of another change. */
+    /** A watch receives an event for the wrong instance. */
     WRONG_EVENT {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -226,7 +228,7 @@ enum HistoryMutation {
                     new Bad(SimulatedRun.history(run.operations(), watch), SimulatedRun.logs(run.entries())));
         }
     },
-    /** A node has another log. */
+    /** One node's log differs from the others in one entry. */
     DIVERGED_LOG {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -238,7 +240,7 @@ enum HistoryMutation {
             return Optional.of(new Bad(SimulatedRun.history(run.operations(), run.watch()), logs));
         }
     },
-    /** A node has another state. */
+    /** One node reports a different state digest. */
     DIVERGED_STATE {
         @Override
         Optional<Bad> apply(SimulatedRun run, SplittableRandom random) {
@@ -261,10 +263,10 @@ enum HistoryMutation {
         }
     };
 
-    /** What a mutation makes of a run. */
+    /** The history and the logs of a run after a mutation. */
     record Bad(StoredHistory history, List<ExportedLog> logs) {}
 
-    /** The run with one defect; empty where there is nothing to break. */
+    /** Returns the run with this mutation applied, or empty if the run has no suitable operation. */
     abstract Optional<Bad> apply(SimulatedRun run, SplittableRandom random);
 
     private static GetInstanceResponse.Builder got(Operation.Builder operation) {
@@ -293,7 +295,7 @@ enum HistoryMutation {
         return new Bad(SimulatedRun.history(operations, run.watch()), SimulatedRun.logs(run.entries()));
     }
 
-    /** One of the responses with changes that others follow. */
+    /** Returns the index of a random watch response with events, other than the last one. */
     private static int changes(SimulatedRun run, SplittableRandom random) {
         return 2 + random.nextInt(run.watch().size() - 3);
     }

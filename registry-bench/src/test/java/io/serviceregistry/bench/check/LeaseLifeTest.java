@@ -31,7 +31,7 @@ class LeaseLifeTest {
     void triesCountFromTheLastRenewal() {
         life.reached(millis(3_300), millis(3_310));
         life.renewed(millis(3_300), millis(3_310));
-        life.reached(millis(7_600), millis(7_610)); // 4.3 s later
+        life.reached(millis(7_600), millis(7_610)); // 4.3 s after the last renewal
         life.lapsed(millis(7_600), millis(7_610), "lapsed");
         assertThat(life.violations()).isEmpty();
         assertThat(life.lapsesOwed()).isEqualTo(1);
@@ -47,7 +47,7 @@ class LeaseLifeTest {
     @Test
     void aHolderThatFellSilentAfterATryIsOwedNothing() {
         life.reached(millis(3_300), millis(3_310));
-        life.lapsed(millis(8_300), millis(8_310), "lapsed"); // 5 s of silence
+        life.lapsed(millis(8_300), millis(8_310), "lapsed"); // 5 s without a renewal
         assertThat(life.violations()).isEmpty();
         assertThat(life.lapsesOwed()).isEqualTo(1);
     }

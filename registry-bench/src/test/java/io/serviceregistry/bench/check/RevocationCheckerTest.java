@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A sound history with one thing planted. The revocation is asked for at 900 ms, and acknowledged at 1,000 ms. */
+/** Each test adds records to a valid history, in which a token's revocation is requested at 900 ms and acknowledged at 1,000 ms. */
 @SuppressWarnings("NullAway.Init") // set before each test
 class RevocationCheckerTest {
     private static final long MILLI = 1_000_000;

@@ -66,8 +66,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registry without a fault and its clients, in virtual time: every operation takes effect at one moment between its call and its
- * return. What comes out is a good history, and the logs to it.
+ * Simulates a correct registry and its clients in virtual time, to produce a valid history with matching Raft logs. Every operation takes
+ * effect at one instant between its call and its return.
  */
 final class SimulatedRun {
     private static final int CLIENTS = 4;
@@ -89,7 +89,7 @@ final class SimulatedRun {
         random = new SplittableRandom(seed);
     }
 
-    /** A good run of so many operations. */
+    /** Simulates a valid run of {@code count} operations. */
     static SimulatedRun of(long seed, int count) {
         SimulatedRun run = new SimulatedRun(seed);
         run.play(count);
@@ -184,7 +184,7 @@ final class SimulatedRun {
         return effects;
     }
 
-    /** What a watch of everything is told. */
+    /** Records the events that an unfiltered watch receives for a command. */
     private void tell(Effect effect) {
         if (effect.changes().isEmpty()) {
             return;
@@ -349,7 +349,10 @@ final class SimulatedRun {
         }
     }
 
-    /** One in ten is not applied, as is said; of one in ten nobody hears, whether it was or not. */
+    /**
+     * Submits a write. Returns null for the 10% that are reported as not applied, and for the 10% that are indeterminate, half of which are
+     * applied.
+     */
     private @Nullable Effect submit(
             Planned when, Operation.Builder operation, RequestId request, LoggedCommand.Builder command) {
         int dice = random.nextInt(20);

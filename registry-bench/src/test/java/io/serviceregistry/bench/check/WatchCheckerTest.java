@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** The checker is right about watches that tell what happened, and notices every lie told to it. */
+/** Tests that the watch checker accepts correct watches, and detects missing, duplicate, reordered and wrong events. */
 class WatchCheckerTest {
     private static final long BASE = 10;
     private static final int INSTANCES = 4;
@@ -160,7 +160,7 @@ class WatchCheckerTest {
         return BASE + events.size();
     }
 
-    /** What an honest watch tells, a step for each revision that matters. */
+    /** Returns the steps that a correct watch delivers: a snapshot, then one step for each revision that affects a matching instance. */
     private List<WatchStep> told(Predicate<Instance> filter) {
         List<WatchStep> steps = new ArrayList<>();
         steps.add(new WatchStep.Synced(BASE, matching(filter, BASE)));

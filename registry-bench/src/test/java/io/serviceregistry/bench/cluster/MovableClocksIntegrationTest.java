@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MovableClocksIntegrationTest {
-    /** Below the ten seconds of libfaketime's own setting, which would do for no storm. */
+    /**
+     * The time allowed for a clock shift to take effect. It is below libfaketime's default cache time of 10 s, which is too slow for clock
+     * faults.
+     */
     private static final Duration SEEN = MovableClocks.SEEN_WITHIN.multipliedBy(4);
 
     @TempDir
@@ -52,7 +55,7 @@ class MovableClocksIntegrationTest {
         assertThat(ClockTrial.judge(moved + " 200 93000").orElseThrow()).contains("waits end at the wrong time");
     }
 
-    /** A program that tells the time for every line it is given. */
+    /** A program that prints the wall clock time for every line of input. */
     static final class Speaking {
         public static void main(String... arguments) throws IOException {
             BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -62,7 +65,7 @@ class MovableClocksIntegrationTest {
         }
     }
 
-    /** The process of one, a JVM as nodes are. */
+    /** A JVM that runs the time printer, launched in the same way as a node. */
     private static final class SpeakingClock implements AutoCloseable {
         private final Process process;
         private final BufferedReader said;
@@ -80,7 +83,7 @@ class MovableClocksIntegrationTest {
             said = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         }
 
-        /** By how many seconds its clock is off, to the nearest ten. */
+        /** Returns the offset of the process's wall clock, rounded to the nearest ten seconds. */
         long offSeconds() throws IOException {
             process.getOutputStream().write('\n');
             process.getOutputStream().flush();

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A cluster for all classes that are to measure one. What a test registers has names of its own. */
+/** A three-node cluster shared by the test classes that run benchmarks. Each test must register under its own service names. */
 public final class ThreeNodes implements AutoCloseable {
     private final Path directory = temporaryDirectory();
     private final RegistryCluster cluster = new RegistryCluster(3, directory, NodeJava.forTests(), "");
@@ -16,7 +16,7 @@ public final class ThreeNodes implements AutoCloseable {
         cluster.start();
     }
 
-    /** The addresses for clients; somebody may have to wait until the nodes serve. */
+    /** Returns the client addresses of the nodes, which may not be ready yet. */
     public List<String> addresses() {
         return cluster.addresses();
     }

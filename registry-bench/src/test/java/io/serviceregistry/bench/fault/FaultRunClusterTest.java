@@ -11,9 +11,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The short form of {@code registry-bench faults}: {@code AckedMeansDurable}, {@code Linearizable}, {@code HonestErrors},
- * {@code NoEarlyExpiry} and {@code SameDigestAtSameIndex} while the leader is killed, paused and, where there are network
- * namespaces, cut off.
+ * A short run of {@code registry-bench faults}. Checks {@code AckedMeansDurable}, {@code Linearizable}, {@code HonestErrors},
+ * {@code NoEarlyExpiry} and {@code SameDigestAtSameIndex} while the leader is killed, paused and, if network namespaces are available,
+ * partitioned.
  */
 @LongForm
 @Tag("soak")

@@ -20,7 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
-/** The holders of a fault run do not lose their leases by themselves: the registry would be blamed. */
+/** Tests that the late-renewing clients cannot lose a lease through their own retries, which would be reported as a registry bug. */
 class LateHoldersTest {
     private final List<RegisterRequest> tries = new CopyOnWriteArrayList<>();
 
@@ -34,7 +34,7 @@ class LateHoldersTest {
         try (NodeCalls node = new NodeCalls("n1", "127.0.0.1:" + server.getPort(), Credentials.NONE, Runnable::run)) {
             LateHolders holders = new LateHolders(
                     List.of(node), Set.of(), Executors.newSingleThreadScheduledExecutor(), new Random(1));
-            holders.stop(); // no renewals, and so no thread of the timer
+            holders.stop(); // prevents renewals, so the timer starts no thread
             holders.register(1);
         } finally {
             server.shutdownNow();

@@ -19,19 +19,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * That fault runs notice what they are for: the same run against nodes that lack one thing each. Runs of minutes, so only
- * with {@code -Dcluster -Dgroups=planted-faults}, as in {@code .ci/run long-planted}.
+ * Tests that the robustness scenarios detect bugs, by running them against nodes with one planted bug each. The runs take minutes, so they
+ * need {@code -Dcluster -Dgroups=planted-faults}, as in {@code .ci/run long-planted}.
  */
 @Tag("planted-faults")
 class PlantedFaultsClusterTest {
     private static final long SEED = Long.getLong("seed", 3);
     private static final NodeJava SOUND = NodeJava.forTests();
     private static final PlantedBugs FOUND = new PlantedBugs("three real nodes");
-    private static final int MANY_LATE = 300; // some of them must come right after the death of a leader
+    private static final int MANY_LATE = 300; // so that some renew just after the leader dies
     private static final int CUTS = 12;
-    private static final int DAMAGED_FILES = 15; // five chances; the run stops at the first violation
+    private static final int DAMAGED_FILES = 15; // five chances to detect the bug; the run stops at the first
 
-    /** And a new leader comes only when followers have dropped the renewals that waited for it, which they do after a second. */
+    /** Disables the grace period, and delays elections until followers have dropped their buffered renewals, which takes one second. */
     private static final String NO_GRACE = """
         lease:
           grace: 0ms
@@ -44,9 +44,9 @@ class PlantedFaultsClusterTest {
     private Path directory;
 
     /**
-     * By isolations: for a moment two nodes lead, and the former one takes its commit index for confirmed. Ninety pauses did
-     * not do it under this load: a leader that wakes up finds the answers to its last appends at its door, commits, and has
-     * nothing confirmed any more.
+     * Uses partitions, during which two nodes briefly act as leader and the old one treats its commit index as confirmed. Ninety pauses did
+     * not expose the bug under this load: a resumed leader first processes the queued responses to its last appends and commits, after
+     * which its read index is no longer confirmed.
      */
     @Test
     void readsConfirmedByRatisAreFoundStale() {
@@ -97,7 +97,7 @@ class PlantedFaultsClusterTest {
 
     private static void mustBeFound(String planted, String promise, FaultPlan plan) {
         long beganNanos = System.nanoTime();
-        // Not alone: what is wrong in one way is seen by other judges as well, who have other names for it.
+        // Other checkers may report the same bug under other guarantees, so additional violations are allowed.
         assertThat(violations(plan)).extracting(Violation::promise).contains(promise);
         found(planted, promise, beganNanos);
     }
@@ -106,7 +106,7 @@ class PlantedFaultsClusterTest {
         FOUND.found(planted, promise, "seed " + SEED + ", " + PlantedBugs.secondsSince(beganNanos));
     }
 
-    /** By power cuts of all nodes: what the clients were told is on no disk. */
+    /** A power cut of all nodes loses acknowledged writes that no node has fsynced. */
     @Test
     void acknowledgementsBeforeTheDiskHasItAreFound() {
         assumeThat(PowerDisks.missing())
@@ -121,7 +121,7 @@ class PlantedFaultsClusterTest {
         found("entries are acknowledged before they are forced to the disk", promises, beganNanos);
     }
 
-    /** The damaged node helps to elect a leader that lacks acknowledged writes. */
+    /** Without the voting fence, a node with a corrupted log helps to elect a leader that lacks acknowledged writes. */
     @Test
     void aMissingVotingFenceIsFound() {
         long startNanos = System.nanoTime();
@@ -139,7 +139,7 @@ class PlantedFaultsClusterTest {
         return FaultPlan.of(SEED, java, directory).stoppingAtFirst();
     }
 
-    /** Where the node's test code is: a directory or a jar, as the build has it. */
+    /** Returns the location of the node's test classes, which is a directory or a jar depending on the build. */
     private static Path testCode() {
         return new File(PlantedMain.class
                         .getProtectionDomain()

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The short form of {@code registry-bench faults --scenario watch}: {@code InitialState}, {@code Ordered}, {@code Unique}, {@code
- * Atomic}, {@code Reliable}, {@code Filtered}, {@code Resumable}, {@code Bookmarkable} and {@code Converges} while nodes are killed.
+ * A short run of {@code registry-bench faults --scenario watch}. Checks {@code InitialState}, {@code Ordered}, {@code Unique},
+ * {@code Atomic}, {@code Reliable}, {@code Filtered}, {@code Resumable}, {@code Bookmarkable} and {@code Converges} while nodes are killed.
  */
 @LongForm
 @Tag("soak")

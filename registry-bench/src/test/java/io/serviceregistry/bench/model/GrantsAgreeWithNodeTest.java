@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The model and the node's core make the same of logs that have callers, grants and modes mixed in. */
+/** Differential test of the model against the node's state machine, on random logs with callers, grants and access control mode changes. */
 class GrantsAgreeWithNodeTest {
     private static final List<String> GRANTED =
             List.of("token:a", "token:b", "anonymous", "jwt:*", "spiffe://x/*", "spiffe://x/a");
@@ -87,7 +87,7 @@ class GrantsAgreeWithNodeTest {
     }
 
     private Entry withRights(LogEntry next, Model model) throws IOException {
-        // RandomLog also makes registrations that no log can hold.
+        // The random log also generates registrations that the log format cannot encode.
         var commands = next.commands().stream()
                 .filter(each -> !(each.command() instanceof RegisterInstance register)
                         || register.condition() == Condition.PREVIOUS_LEASE

@@ -38,7 +38,7 @@ import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
-/** The model and the node's core, written apart, make the same of any log. */
+/** Differential test of the model against the node's independently written state machine, on random logs. */
 class ModelAgreesWithNodeTest {
     private static final int SEEDS = Integer.getInteger("seeds", 500);
     private static final int ENTRIES = 100;
@@ -83,7 +83,7 @@ class ModelAgreesWithNodeTest {
                 for (int c = 0; c < effects.size(); c++) {
                     LoggedCommand command = entry.commands().get(c);
                     Applied applied = node.apply(command);
-                    if (!isReused(applied)) { // which takes the former command, and a snapshot has not got it
+                    if (!isReused(applied)) { // detecting id reuse needs the original command, which a snapshot lacks
                         compare(applied, effects.get(c), command);
                     }
                 }
@@ -91,7 +91,7 @@ class ModelAgreesWithNodeTest {
         });
     }
 
-    /** Nothing of the above says anything about logs in which nothing happens. */
+    /** Guards against vacuous comparisons: the random logs must produce many different outcomes. */
     @Test
     void theLogsAreEventful() {
         Map<Outcome.OutcomeCase, Integer> outcomes = new EnumMap<>(Outcome.OutcomeCase.class);
@@ -130,7 +130,7 @@ class ModelAgreesWithNodeTest {
         assertThat(wide).isGreaterThan(20);
     }
 
-    /** Some that never change, and one that nobody has tried yet. */
+    /** Checks a property with one random seed and {@code fixed} constant seeds. */
     private static void forSeeds(int fixed, LongConsumer property) {
         for (long seed = 0; seed <= fixed; seed++) {
             long tried = seed == 0 ? new SplittableRandom().nextLong(1_000_000_000) : seed;
@@ -142,7 +142,9 @@ class ModelAgreesWithNodeTest {
         }
     }
 
-    /** The next entry, with registrations as the log can hold them: a former lease only where it is the condition. */
+    /**
+     * Returns the next random entry, reduced to registrations that the log format can encode: a previous lease id only with that condition.
+     */
     private static LogEntry next(RandomLog log, RegistryState node) {
         LogEntry entry = log.next(node.image());
         return new LogEntry(

@@ -1,15 +1,15 @@
 package io.serviceregistry.bench.check.wgl;
 
 /**
- * An operation with its times.
+ * An operation with its invocation and completion times.
  *
- * @param returnNanos {@link #NEVER} when it may take effect at any time after its call, or never
+ * @param returnNanos {@link #NEVER} if the operation is indeterminate: it may take effect at any time after its call, or never
  */
 public record Call<O>(O operation, long callNanos, long returnNanos) {
-    /** The return of what never returned. */
+    /** The return time of an operation that never completed. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** True when it need not have happened. */
+    /** Returns true if the operation is indeterminate, so that a linearization may omit it. */
     public boolean isOptional() {
         return returnNanos == NEVER;
     }

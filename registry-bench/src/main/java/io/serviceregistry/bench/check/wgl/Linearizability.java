@@ -9,47 +9,48 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Looks for an order of operations that agrees with real time and with a specification.
+ * Searches for a linearization: an order of operations that respects both real time and a sequential specification.
  *
- * <p>Depth first over the operations that may come next: those called before any that is still to come has returned. From where it
- * has been ({@link Tried}) it does not go on again. Three more things keep it short, none of which loses an order:
+ * <p>The search is depth-first over the operations that may come next, which are those called before any remaining operation returned. It
+ * skips configurations that it has already visited ({@link Tried}). Three more optimizations prune the search without losing any
+ * linearization:
  *
  * <ul>
- *   <li>What may happen now and changes nothing happens now: it could only be harder later.
- *   <li>What need not have happened happens only where it matters, right before something that had to happen to the same thing.
- *   <li>An operation on several things is taken apart, so that such an explanation is sought for each by itself.
+ *   <li>An operation that is valid now and does not change the state is linearized immediately, since deferring it cannot help.
+ *   <li>An indeterminate operation is only tried directly before a completed operation on the same key.
+ *   <li>A multi-key operation is split, so that indeterminate operations are tried for each key separately.
  * </ul>
  *
- * <p>Exponential in how many overlap all the same, so the number of steps is bounded: beyond it the verdict is
- * {@link Verdict#UNDECIDED}, which is no acquittal. One use, one thread.
+ * <p>The search is still exponential in the number of concurrent operations, so its steps are limited. At the limit the verdict is
+ * {@link Verdict#UNDECIDED}, which does not mean that the history is correct. Single-use and not thread-safe.
  */
 public final class Linearizability<S, O> {
-    /** What was found out. */
+    /** The verdict of a linearizability search. */
     public enum Verdict {
-        /** There is such an order. */
+        /** The history has a valid linearization. */
         LINEARIZABLE,
-        /** There is none. */
+        /** The history has no valid linearization. */
         NOT_LINEARIZABLE,
-        /** The search was given up. */
+        /** The search reached its step limit. */
         UNDECIDED
     }
 
     /**
-     * The verdict, and how far it came.
+     * The verdict of a linearizability search, with diagnostics.
      *
-     * @param tried how many steps were tried
-     * @param furthest of an order that is none: how many operations that had to happen its longest beginning has
-     * @param stuck of those that could have come next there, the one that returned first; empty when there is an order
+     * @param tried the number of search steps
+     * @param furthest the number of completed operations in the longest linearizable prefix
+     * @param stuck the candidate after that prefix that returned first; empty if the history is linearizable
      */
     public record Finding<O>(Verdict verdict, long tried, int furthest, List<Call<O>> stuck) {}
 
     /**
-     * Somewhere in the search.
+     * A configuration of the linearizability search.
      *
-     * @param required what had to happen and has; not to be changed
-     * @param optional what need not have happened and has; not to be changed
-     * @param underway the operation that comes next, of which some parts are done; {@link #NONE} between operations
-     * @param part the part of it that is next
+     * @param required the completed operations linearized so far; must not be modified
+     * @param optional the indeterminate operations linearized so far; must not be modified
+     * @param underway the index of the partly linearized operation, or {@link #NONE} between operations
+     * @param part the index of that operation's next part
      */
     private record Position<S>(BitSet required, BitSet optional, S state, int underway, int part) {}
 
@@ -76,7 +77,7 @@ public final class Linearizability<S, O> {
         this.required = (int) calls.stream().filter(call -> !call.isOptional()).count();
     }
 
-    /** Judges a history. */
+    /** Checks whether a history is linearizable with respect to a specification, within a limit of search steps. */
     public static <S, O> Finding<O> check(Specification<S, O> specification, List<Call<O>> calls, long maxTries) {
         return new Linearizability<>(specification, calls, maxTries).search();
     }
@@ -119,7 +120,10 @@ public final class Linearizability<S, O> {
                 .iterator();
     }
 
-    /** What may come next of what must have happened: everything called before the first return. First what returned first. */
+    /**
+     * Returns the completed operations that may be linearized next: those called before the earliest remaining return, ordered by return
+     * time.
+     */
     private List<Integer> candidates(BitSet happened) {
         long firstReturn = firstReturn(happened);
         List<Integer> candidates = new ArrayList<>();
@@ -133,7 +137,7 @@ public final class Linearizability<S, O> {
         return candidates;
     }
 
-    /** Until when whatever comes next has taken effect. */
+    /** Returns the earliest return time of the remaining operations, by which the next operation must have taken effect. */
     private long firstReturn(BitSet happened) {
         long first = Long.MAX_VALUE;
         for (int i = happened.nextClearBit(0); i < calls.size() && calls.get(i).callNanos() <= first; ) {
@@ -176,7 +180,10 @@ public final class Linearizability<S, O> {
         }
     }
 
-    /** The ways through one part of an operation: with as little before it as possible, of what need not have happened. */
+    /**
+     * Iterates over the ways to linearize one part of an operation, starting with those that need the fewest indeterminate operations
+     * before it.
+     */
     private final class Ways implements Iterator<Position<S>> {
         private final Position<S> from;
         private final O part;
@@ -236,7 +243,7 @@ public final class Linearizability<S, O> {
             }
         }
 
-        /** Takes the part itself. */
+        /** Applies the operation's part to a configuration, and queues the resulting configurations. */
         private void step(Position<S> position) {
             boolean last = from.part() + 1 == parts.get(from.underway()).size();
             for (S state : Linearizability.this.next(position.state(), part, calls.get(from.underway()), by)) {

@@ -5,25 +5,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * What a client asked of the instances of one service, and what it heard. Numbers that were not given, or are not known, are 0.
- */
+/** A client request on the instances of one service, together with its response. Absent or unknown numbers are 0. */
 public sealed interface ServiceOperation {
-    /** The instance that it is about; empty when it may be about all of the service. */
+    /** Returns the id of the instance that the operation targets, or empty if it targets the whole service. */
     Optional<String> concerned();
 
     /**
-     * What an instance says of itself, as far as it is compared.
+     * The client-supplied fields of an instance that the linearizability check compares.
      *
-     * @param value its metadata, as text
-     * @param status its reported status
+     * @param value the metadata, as text
+     * @param status the reported status
      */
     record Content(String value, String status) {}
 
-    /** What a read shows of an instance. */
+    /** The state of an instance as returned by a read. */
     record Seen(long leaseId, long version, Content content, boolean lapsed, boolean held) {}
 
-    /** When a registration is refused. */
+    /** The precondition of a registration. */
     enum Condition {
         NONE,
         IF_ABSENT,
@@ -31,12 +29,12 @@ public sealed interface ServiceOperation {
     }
 
     /**
-     * A registration.
+     * A registration and its result.
      *
-     * @param ttlNanos 0 when it does not lapse
-     * @param removeAfterNanos from the lapse; negative when it stays
-     * @param reason empty when it was granted, or when nobody knows
-     * @param leaseId granted, or of the instance that it was refused for
+     * @param ttlNanos the lease TTL, or 0 if the lease never expires
+     * @param removeAfterNanos the removal delay after expiry, or a negative value if the instance is never removed
+     * @param reason the rejection reason; empty if the registration succeeded or is indeterminate
+     * @param leaseId the granted lease or, if rejected, the lease of the existing instance
      */
     record Register(
             String instance,
@@ -56,9 +54,9 @@ public sealed interface ServiceOperation {
     }
 
     /**
-     * An update.
+     * An update of an instance and its result.
      *
-     * @param version the instance's, when it was granted, or the one that it was refused for
+     * @param version the instance's revision after a successful update, or its current revision if the update was rejected
      */
     record Update(
             String instance,
@@ -76,7 +74,7 @@ public sealed interface ServiceOperation {
         }
     }
 
-    /** A removal. */
+    /** A deregistration and its result. */
     record Deregister(String instance, long leaseId, boolean answered, String reason) implements ServiceOperation {
         @Override
         public Optional<String> concerned() {
@@ -84,7 +82,7 @@ public sealed interface ServiceOperation {
         }
     }
 
-    /** A renewal; {@code status} is empty when nobody knows it. */
+    /** A lease renewal and its result; {@code status} is empty if the renewal is indeterminate. */
     record Renew(String instance, long leaseId, String status) implements ServiceOperation {
         @Override
         public Optional<String> concerned() {
@@ -93,11 +91,11 @@ public sealed interface ServiceOperation {
     }
 
     /**
-     * A read of some instances at once.
+     * An atomic read of one or more instances.
      *
-     * @param seen those that were shown
-     * @param complete whether those that were not shown are not there; else only what is shown counts
-     * @param asked the instances that it is about; empty means all of the service
+     * @param seen the returned instances, by id
+     * @param complete whether an instance that was not returned is known to be absent
+     * @param asked the requested instance id, or empty for the whole service
      */
     record Read(Map<String, Seen> seen, boolean complete, Optional<String> asked) implements ServiceOperation {
         public Read {
@@ -109,7 +107,7 @@ public sealed interface ServiceOperation {
             return asked;
         }
 
-        /** What it says of each of these, as reads of one instance. */
+        /** Splits this read into single-instance reads, one for each given instance whose presence or absence it shows. */
         List<ServiceOperation> ofEach(Collection<String> instances) {
             return instances.stream()
                     .filter(instance -> complete || seen.containsKey(instance))

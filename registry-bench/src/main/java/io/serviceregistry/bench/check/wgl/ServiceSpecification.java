@@ -19,13 +19,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * docs/model.md for the instances of one service, as far as its callers can tell. What nobody asked for happens in between: a lease
- * may lapse once its TTL has passed since the call of its last renewal, and its instance may go once its time as a lapsed one has
- * passed too; when they must is for {@link io.serviceregistry.bench.check.LeaseChecker}. What an indeterminate operation did is not
- * known until somebody sees it: its lease, and the instance's version.
+ * The sequential specification (docs/model.md) of one service's instances, as far as clients can observe it. Expiry and removal are
+ * nondeterministic: a lease may expire one TTL after its last renewal was sent, and the instance may be removed after the removal delay
+ * too. {@link io.serviceregistry.bench.check.LeaseChecker} checks that they happen on time. The lease id and revision that an indeterminate
+ * operation produced stay unknown until a client observes them.
  *
- * <p>A little less than the model: whether a lease that is not the instance's was replaced or is unknown is not told apart. An
- * operation of unknown outcome either had an effect or might as well not have happened.
+ * <p>This is slightly weaker than the model: it does not distinguish a replaced lease from an unknown one. An indeterminate operation is
+ * treated as either successful or never executed.
  */
 public final class ServiceSpecification implements Specification<ServiceState, ServiceOperation> {
     private static final String GRANTED = "";
@@ -36,7 +36,7 @@ public final class ServiceSpecification implements Specification<ServiceState, S
         this.instances = Set.copyOf(instances);
     }
 
-    /** Of the instances that these operations are about. */
+    /** Returns the specification for the instances that the given operations refer to. */
     static ServiceSpecification of(Collection<ServiceOperation> operations) {
         Set<String> instances = new HashSet<>();
         for (ServiceOperation operation : operations) {
@@ -48,7 +48,7 @@ public final class ServiceSpecification implements Specification<ServiceState, S
         return new ServiceSpecification(instances);
     }
 
-    /** Judges what callers asked of one service. */
+    /** Checks whether the operations on one service are linearizable. */
     public static Finding<ServiceOperation> check(List<Call<ServiceOperation>> calls, long maxTries) {
         return Linearizability.check(of(calls.stream().map(Call::operation).toList()), calls, maxTries);
     }
@@ -93,7 +93,7 @@ public final class ServiceSpecification implements Specification<ServiceState, S
         return next;
     }
 
-    /** What an instance may have become by itself. */
+    /** Returns the states that an instance may be in at the given time without any operation: unchanged, expired or removed. */
     private static List<Optional<Cell>> views(Optional<Cell> cell, long byNanos) {
         List<Optional<Cell>> views = new ArrayList<>(List.of(cell));
         cell.filter(there -> !there.lapsed() && there.mayLapseBy(byNanos))
@@ -163,10 +163,10 @@ public final class ServiceSpecification implements Specification<ServiceState, S
             boolean changed = !content.equals(held.content());
             long version = operation.answered() ? operation.version() : 0;
             if (changed && version != 0 && version == held.version()) {
-                return; // a change moves the version
+                return; // a change must advance the revision
             }
             if (!changed && operation.answered() && held.version() != 0 && held.version() != version) {
-                return; // and nothing else does
+                return; // an update without a change must keep the revision
             }
             next.add(state.with(
                     operation.instance(),
@@ -190,11 +190,12 @@ public final class ServiceSpecification implements Specification<ServiceState, S
             ServiceState state, Optional<Cell> cell, Renew operation, long callNanos, List<ServiceState> next) {
         String status = operation.status();
         boolean unknown = status.isEmpty();
-        // One that nobody was told of makes a difference to a lapsed instance only; else it would but narrow when it
-        // may lapse.
+        // An indeterminate renewal only matters for an expired instance. Otherwise it would merely narrow the time at
+        // which the lease may expire.
         if (cell.isPresent() && mayHold(cell.get(), operation.leaseId())) {
             Cell held = held(cell.get(), operation.leaseId());
-            // A node repeats a renewal whose answer it missed: what it says then may be of the second time.
+            // A node retries a renewal if it misses the response, so RENEWED may be the result of the retry after a
+            // recovery.
             if ((unknown && held.lapsed())
                     || status.equals("RENEWED")
                     || (status.equals("RECOVERED") && held.lapsed())) {
@@ -211,7 +212,7 @@ public final class ServiceSpecification implements Specification<ServiceState, S
         return leaseId == 0 || cell.leaseId() == 0 || cell.leaseId() == leaseId;
     }
 
-    /** The instance, now that its lease was good for something. */
+    /** Returns the instance with its lease id filled in, given that a request with this lease id was accepted. */
     private static Cell held(Cell cell, long leaseId) {
         return leaseId == 0 ? cell : cell.known(leaseId, cell.version()).orElse(cell);
     }

@@ -6,19 +6,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The instances of a service as callers can know them. A value.
+ * The state of one service in the linearizability search, limited to information that clients can observe. Immutable.
  *
- * @param newestLease the highest lease id that was granted, as far as it is known
+ * @param newestLease the highest lease id known to have been granted
  */
 record ServiceState(Map<String, Cell> cells, long newestLease) {
     static final ServiceState EMPTY = new ServiceState(Map.of(), 0);
 
     /**
-     * An instance that is there.
+     * The state of an existing instance in the linearizability search.
      *
-     * @param leaseId 0 when nobody was told it
-     * @param version its revision, of which only counts whether two are the same; 0 when nobody was told it
-     * @param renewedNanos not after its lease was renewed last: when that was called
+     * @param leaseId the lease id, or 0 if no client has observed it
+     * @param version the revision, which is only compared for equality, or 0 if no client has observed it
+     * @param renewedNanos the call time of the last renewal, a lower bound for the time at which it took effect
      */
     record Cell(
             long leaseId,
@@ -32,7 +32,10 @@ record ServiceState(Map<String, Cell> cells, long newestLease) {
             return new Cell(leaseId, 0, content, true, ttlNanos, removeAfterNanos, renewedNanos);
         }
 
-        /** Renewed by a call at this time, after whatever renewed it before, which was not called later than it took effect. */
+        /**
+         * Returns this instance after a renewal called at {@code nanos}. The latest call time of all its renewals remains a valid lower
+         * bound.
+         */
         Cell renewed(long nanos) {
             long latest = Math.max(renewedNanos, nanos);
             return new Cell(leaseId, lapsed ? 0 : version, content, false, ttlNanos, removeAfterNanos, latest);
@@ -42,7 +45,7 @@ record ServiceState(Map<String, Cell> cells, long newestLease) {
             return new Cell(leaseId, newVersion, newContent, lapsed, ttlNanos, removeAfterNanos, renewedNanos);
         }
 
-        /** The same, once somebody was told what it is; none if that contradicts what is known. */
+        /** Returns this instance with the lease id and revision that a client observed, or empty if they contradict the known values. */
         Optional<Cell> known(long seenLease, long seenVersion) {
             boolean possible = (leaseId == 0 || leaseId == seenLease) && (version == 0 || version == seenVersion);
             return possible
@@ -51,12 +54,12 @@ record ServiceState(Map<String, Cell> cells, long newestLease) {
                     : Optional.empty();
         }
 
-        /** Whether its lease may have lapsed by then. */
+        /** Returns true if the lease may have expired by the given time. */
         boolean mayLapseBy(long nanos) {
             return ttlNanos != 0 && nanos - renewedNanos >= ttlNanos;
         }
 
-        /** Whether it may have been removed by then. */
+        /** Returns true if the instance may have expired and been removed by the given time. */
         boolean mayBeGoneBy(long nanos) {
             return ttlNanos != 0 && removeAfterNanos >= 0 && nanos - renewedNanos >= ttlNanos + removeAfterNanos;
         }

@@ -3,31 +3,29 @@ package io.serviceregistry.bench.check.wgl;
 import java.util.List;
 
 /**
- * What operations mean, one after another. States are values: equal ones allow the same.
+ * The sequential specification against which a history is checked for linearizability. States are values: equal states allow the same
+ * operations.
  *
- * <p>An operation may be about several things at once, which do not depend on each other: it is what its parts are, one right after
- * another, in any order. What an operation of unknown outcome does concerns one thing only.
+ * <p>An operation may involve several independent keys. It is then equivalent to its single-key parts, applied consecutively in any order.
+ * An indeterminate operation must involve only one key.
  *
- * @param <S> states
- * @param <O> operations with their results
+ * @param <S> the type of states
+ * @param <O> the type of operations, including their results
  */
 public interface Specification<S, O> {
-    /** The state before the first operation. */
+    /** Returns the state before the first operation. */
     S initial();
 
     /**
-     * The states that an operation with its result may lead to; none when it cannot have had that result.
+     * Returns the possible states after an operation, or an empty list if its result is impossible in {@code state}.
      *
-     * @param byNanos it took effect before this time
+     * @param byNanos the latest time at which the operation took effect
      */
     List<S> next(S state, O operation, long callNanos, long byNanos);
 
-    /** What an operation does to each thing that it is about; itself alone when that is one. */
+    /** Splits an operation into single-key parts. A single-key operation is its own only part. */
     List<O> parts(O operation);
 
-    /**
-     * Whether two operations of one thing each are about the same. If not, it makes no difference which comes first, at least when
-     * one of them has an unknown outcome.
-     */
+    /** Returns true if two single-key operations involve the same key. Otherwise they commute, at least if one of them is indeterminate. */
     boolean meet(O one, O other);
 }

@@ -7,15 +7,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where a search has been: what has been done, and the state that it led to. The same state after the same required operations and
- * fewer optional ones allows at least as much, so only the least sets of optional ones are kept.
+ * The configurations (linearized operations and resulting state) that the linearizability search has visited. With the same state and
+ * completed operations, a configuration that used fewer indeterminate operations allows at least as much, so only minimal sets are stored.
  */
 final class Tried<S> {
     private record Place(BitSet required, Object state) {}
 
     private final Map<Place, List<BitSet>> least = new HashMap<>();
 
-    /** False when it was there before, or somewhere that allows as much. The sets must not change any more. */
+    /**
+     * Adds a configuration, and returns false if it or one that subsumes it was already visited. The sets must not be modified afterwards.
+     */
     boolean add(BitSet required, BitSet optional, S state) {
         List<BitSet> known = least.computeIfAbsent(new Place(required, state), none -> new ArrayList<>(1));
         if (known.stream().anyMatch(set -> isWithin(set, optional))) {

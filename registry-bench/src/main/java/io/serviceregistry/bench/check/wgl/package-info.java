@@ -1,7 +1,7 @@
 /**
- * Whether there is any order at all that explains a history, told from calls, returns and results alone: no revision and no log
- * index is believed. The search of Wing and Gong, with a memory of what was tried (G. Lowe, "Testing for linearizability",
- * Concurrency and Computation: Practice and Experience 29(4), 2017).
+ * A black-box linearizability checker that uses only the calls, returns and results of a history, and trusts neither the order of revisions
+ * nor log indexes. It implements the search of Wing and Gong with memoization (G. Lowe, "Testing for linearizability", Concurrency and
+ * Computation: Practice and Experience 29(4), 2017).
  */
 @NullMarked
 package io.serviceregistry.bench.check.wgl;

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The search for an order, against all orders there are. */
+/** Tests the linearizability search against a brute-force search and on specific histories. */
 class LinearizabilityTest {
     private static final int HISTORIES = 6_000;
     private static final long MANY_TRIES = 1_000_000;
@@ -39,9 +39,9 @@ class LinearizabilityTest {
         assertThat(optional).isGreaterThan(HISTORIES / 4);
     }
 
-    /** Tries every operation that no other one that is left returned before. */
+    /** Searches for a linearization by brute force, trying every operation that no remaining operation precedes in real time. */
     private static boolean hasOrder(List<Call<ServiceOperation>> calls, BitSet done, ServiceState state) {
-        long by = Call.NEVER; // whatever comes next has taken effect before the first of them returns
+        long by = Call.NEVER; // the next operation takes effect before the earliest remaining return
         for (int i = done.nextClearBit(0); i < calls.size(); i = done.nextClearBit(i + 1)) {
             by = Math.min(by, calls.get(i).returnNanos());
         }
@@ -175,7 +175,7 @@ class LinearizabilityTest {
         calls.add(new Call<>(seesBoth("v3", "v20", 7), 100, 110));
         calls.add(new Call<>(seesBoth("v11", "v20", 7), 120, 130));
         assertThat(Linearizability.check(SERVICE, calls, 5_000).verdict()).isEqualTo(Verdict.LINEARIZABLE);
-        calls.add(new Call<>(seesBoth("v11", "v20", 8), 140, 150)); // by another registration of the same
+        calls.add(new Call<>(seesBoth("v11", "v20", 8), 140, 150)); // a new lease needs a second write of the value
         assertThat(Linearizability.check(SERVICE, calls, 5_000).verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
     }
 
