@@ -19,14 +19,14 @@ import picocli.CommandLine.Parameters;
         name = "check",
         mixinStandardHelpOptions = true,
         description = {
-            "Judges what clients of a registry recorded against the logs that its nodes exported: counts, then a verdict.",
-            "A directory holds one *.history and the *.entries of its nodes; a file is a history alone, of which less can be said."
+            "Checks a recorded client history against the exported Raft logs, and prints a verdict.",
+            "DIR holds one *.history and the nodes' *.entries. FILE is a history alone, which allows fewer checks."
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:clean",
-            "1:a promise was broken, or not all could be judged",
-            "2:wrong usage, or nothing to read"
+            "1:a guarantee was violated, or a check was inconclusive",
+            "2:usage error, or unreadable input"
         })
 public final class CheckCommand implements Callable<Integer> {
     /** The file name suffix of a recorded history. */
@@ -40,7 +40,7 @@ public final class CheckCommand implements Callable<Integer> {
 
     private static final int SHOWN = 20;
 
-    @Parameters(paramLabel = "FILE|DIR", description = "The history, or the directory with it and the logs.")
+    @Parameters(paramLabel = "FILE|DIR", description = "A history file, or a directory with a history and the logs.")
     private Path place = Path.of("");
 
     @Override

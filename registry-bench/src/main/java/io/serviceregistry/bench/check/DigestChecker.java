@@ -25,8 +25,8 @@ public final class DigestChecker {
             if (!otherDigest.equals(digest)) {
                 violations.add(new Violation(
                         "SameDigestAtSameIndex",
-                        "at log index " + logIndex + ' ' + other + " has the digest " + otherDigest + ", " + node + ' '
-                                + digest));
+                        "at log index " + logIndex + ", " + other + " has the digest " + otherDigest + ", but " + node
+                                + " has " + digest));
             }
         });
         here.put(node, digest);

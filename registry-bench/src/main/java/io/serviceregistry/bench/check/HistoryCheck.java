@@ -59,7 +59,7 @@ public final class HistoryCheck {
         check.count(history);
         check.searchFor(history.operations());
         if (logs.isEmpty()) {
-            check.undecided.add("no logs: places, leases and watches were not judged");
+            check.undecided.add("no logs: log positions, leases and watches were not checked");
         } else {
             MergedLog merged = MergedLog.of(logs, archive);
             if (!archive.isEmpty() && merged.firstIndex() > 0) {
@@ -80,7 +80,9 @@ public final class HistoryCheck {
     private void count(StoredHistory history) {
         Map<Op.Kind, Map<String, Integer>> kinds = new TreeMap<>();
         for (Op op : history.operations()) {
-            String outcome = op.isGranted() ? "ok" : op.isOk() ? "refused" : op.isNotApplied() ? "not applied" : "open";
+            String outcome = op.isGranted()
+                    ? "ok"
+                    : op.isOk() ? "rejected" : op.isNotApplied() ? "not applied" : "indeterminate";
             kinds.computeIfAbsent(op.kind(), kind -> new TreeMap<>()).merge(outcome, 1, Integer::sum);
         }
         counts.put("operations", Integer.toString(history.operations().size()));
@@ -120,16 +122,16 @@ public final class HistoryCheck {
                 case NOT_LINEARIZABLE ->
                     violations.add(new Violation(
                             "Linearizable",
-                            part.getKey() + ": no order explains what its callers heard; of " + calls.size()
-                                    + " operations " + finding.furthest() + " can be put in order, and then not "
+                            part.getKey() + ": no linearization explains the responses; of " + calls.size()
+                                    + " operations " + finding.furthest() + " can be ordered, but not "
                                     + finding.stuck()));
                 case UNDECIDED ->
-                    undecided.add(part.getKey() + ": given up after " + finding.tried() + " steps of the search for an"
-                            + " order of " + calls.size() + " operations");
+                    undecided.add(part.getKey() + ": search abandoned after " + finding.tried() + " steps on "
+                            + calls.size() + " operations");
             }
         }
-        counts.put("parts searched for an order", parts + ", of up to " + largest + " operations");
-        counts.put("  steps of the search", Long.toString(tries));
+        counts.put("linearizability partitions", parts + ", of up to " + largest + " operations");
+        counts.put("  search steps", Long.toString(tries));
     }
 
     private void replay(StoredHistory history, MergedLog log) throws IOException {
@@ -142,15 +144,14 @@ public final class HistoryCheck {
         violations.addAll(witness.end(log.uncommitted()));
         violations.addAll(leases.end(model));
         counts.put(
-                "entries of the log",
-                log.entries().size() + ", " + log.uncommitted().size() + " more uncommitted");
+                "log entries", log.entries().size() + ", " + log.uncommitted().size() + " more uncommitted");
         counts.put("  revisions", Long.toString(truth.revision()));
-        counts.put("  comparisons of digests", Integer.toString(truth.comparisons()));
-        counts.put("answers held against the log", Integer.toString(witness.judged()));
-        counts.put("  not judged", Integer.toString(witness.skipped()));
-        counts.put("lease lives", Integer.toString(leases.granted()));
+        counts.put("  digest comparisons", Integer.toString(truth.comparisons()));
+        counts.put("responses checked against the log", Integer.toString(witness.judged()));
+        counts.put("  not checked", Integer.toString(witness.skipped()));
+        counts.put("leases granted", Integer.toString(leases.granted()));
         counts.put("  renewals", Long.toString(leases.renewals()));
-        counts.put("  lapses", Integer.toString(leases.lateness().size()));
+        counts.put("  expiries", Integer.toString(leases.lateness().size()));
         counts.put("  late by, in ms of registry time", distribution(leases.lateness()));
         watch(history, truth);
         counts.put("lost acknowledgements", promise("AckedMeansDurable"));

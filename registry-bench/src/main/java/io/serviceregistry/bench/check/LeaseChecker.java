@@ -147,7 +147,7 @@ public final class LeaseChecker implements MergedLog.Visitor {
     private void lapsed(long leaseId, Place place, long nowMillis) {
         Life life = lives.get(leaseId);
         if (life == null) {
-            violated("NoEarlyExpiry", "lease " + leaseId + " lapsed at " + place + ", and nobody had registered it");
+            violated("NoEarlyExpiry", "lease " + leaseId + " expired at " + place + ", but was never granted");
             return;
         }
         long deadline = life.renewedMillis + life.ttlMillis;
@@ -155,8 +155,8 @@ public final class LeaseChecker implements MergedLog.Visitor {
         if (life.ttlMillis == 0 || nowMillis < due) {
             violated(
                     "NoEarlyExpiry",
-                    "lease " + leaseId + " of " + life.name + ", renewed last at " + life.renewedMillis
-                            + " ms of registry time with a TTL of " + life.ttlMillis + ", lapsed at " + nowMillis
+                    "lease " + leaseId + " of " + life.name + ", last renewed at " + life.renewedMillis
+                            + " ms of registry time with a TTL of " + life.ttlMillis + ", expired at " + nowMillis
                             + " (expected: at " + due + " or later), entry " + place);
             return;
         }
@@ -169,7 +169,7 @@ public final class LeaseChecker implements MergedLog.Visitor {
         if (nowMillis - dueMillis > maxLateness(dueMillis)) {
             violated(
                     "EventualExpiry",
-                    "lease " + leaseId + " of " + life.name + " lapsed " + (nowMillis - dueMillis)
+                    "lease " + leaseId + " of " + life.name + " expired " + (nowMillis - dueMillis)
                             + " ms of registry time late (expected: at most " + maxLateness(dueMillis) + ')');
         }
     }
@@ -223,9 +223,9 @@ public final class LeaseChecker implements MergedLog.Visitor {
                     && evidence.getValue() - last.getValue() < (lapse.ttlMillis() - STEP_MILLIS) * 1_000_000) {
                 violated(
                         "NoEarlyExpiry",
-                        "lease " + lapse.leaseId() + " of " + lapse.name() + " was seen lapsed "
+                        "lease " + lapse.leaseId() + " of " + lapse.name() + " was observed as expired "
                                 + (evidence.getValue() - last.getValue()) / 1_000_000
-                                + " ms of real time after the call of a renewal, with a TTL of "
+                                + " ms of real time after a renewal was sent, with a TTL of "
                                 + lapse.ttlMillis());
             }
         }
@@ -295,7 +295,7 @@ public final class LeaseChecker implements MergedLog.Visitor {
                             .findFirst()
                             .ifPresent(grant -> violated(
                                     "FencedAfterReplacement",
-                                    op.describe() + ": lease " + leaseId + " was good although " + grant.leaseId()
+                                    op.describe() + ": lease " + leaseId + " was accepted although " + grant.leaseId()
                                             + " had been granted before"));
                 }
             }

@@ -65,8 +65,8 @@ public final class LeaseLife {
         if (keptTrying(answeredNanos)) {
             violations.add(new Violation(
                     "NoEarlyExpiry",
-                    key + " was " + how + ", as its holder heard " + sinceRenewal(answeredNanos)
-                            + " ms after its last renewal of a TTL of " + ttlNanos / 1_000_000
+                    key + " was " + how + ", as its client learned " + sinceRenewal(answeredNanos)
+                            + " ms after the last renewal, with a TTL of " + ttlNanos / 1_000_000
                             + " ms, although renewals had reached healthy nodes after "
                             + reached.stream()
                                     .map(each -> sinceRenewal(each.callNanos()) + " to "
@@ -90,8 +90,8 @@ public final class LeaseLife {
             } else {
                 violations.add(new Violation(
                         "NoEarlyExpiry",
-                        key + " has lapsed unheard, " + lapses
-                                + " times in all, although a renewal had reached a healthy node within every TTL"));
+                        key + " expired without its client being notified, " + lapses
+                                + " times in total, although a renewal had reached a healthy node within every TTL"));
             }
         }
     }

@@ -76,7 +76,7 @@ final class LoggedTruth implements MergedLog.Visitor {
         if (said.stream().map(StateReport::getDigest).distinct().count() > 1) {
             violations.add(new Violation(
                     "SameDigestAtSameIndex",
-                    "entry " + index + " compares states that differ: "
+                    "entry " + index + " reports diverged state digests: "
                             + said.toString().replaceAll("\\s+", " ")));
         }
     }

@@ -122,8 +122,9 @@ public record MergedLog(
                 if (same && differing != null) {
                     violations.add(new Violation(
                             "SingleLeaderPerTerm",
-                            log.node() + " has another entry " + differing.getIndex() + " of term "
-                                    + differing.getTerm() + " than the majority, and the same one at "
+                            log.node() + " has an entry " + differing.getIndex() + " of term "
+                                    + differing.getTerm()
+                                    + " that differs from the majority's, but a matching entry at "
                                     + entry.getIndex()));
                     break;
                 }

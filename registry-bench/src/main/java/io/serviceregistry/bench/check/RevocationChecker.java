@@ -66,7 +66,7 @@ final class RevocationChecker {
         } else if (use.getKind() == Kind.KIND_WATCHING) {
             judgeEnd(use, acked, refused);
         } else if (use.getCallNanos() > acked) {
-            later.merge(succeeded ? "succeeded" : refused ? "refused" : "failed", 1, Integer::sum);
+            later.merge(succeeded ? "succeeded" : refused ? "rejected" : "failed", 1, Integer::sum);
             if (succeeded) {
                 violated(
                         "RevokedMeansRefused",
@@ -93,7 +93,7 @@ final class RevocationChecker {
             violated(
                     "RevokedMeansRefused",
                     watch,
-                    "ended %.3f s after the revocation, with %s".formatted(nanos / 1e9, watch.getReason()));
+                    "was closed %.3f s after the revocation, with %s".formatted(nanos / 1e9, watch.getReason()));
         }
     }
 
@@ -109,7 +109,7 @@ final class RevocationChecker {
     private void violated(String promise, TokenUse use, String what) {
         violations.add(new Violation(
                 promise,
-                "%s of %s through %s, begun at %.3f s, %s"
+                "%s of %s through %s, started at %.3f s, %s"
                         .formatted(kindOf(use), use.getWho(), use.getNode(), use.getCallNanos() / 1e9, what)));
     }
 
@@ -122,16 +122,16 @@ final class RevocationChecker {
         Map<String, String> counts = new LinkedHashMap<>();
         counts.put("tokens revoked", Integer.toString(ackedNanos.size()));
         counts.put("  calls served before", HistoryCheck.listed(served));
-        counts.put("  calls begun afterwards", HistoryCheck.listed(later));
+        counts.put("  calls started afterwards", HistoryCheck.listed(later));
         counts.put(
-                "  watches ended",
+                "  watches closed",
                 "%d, the slowest after %.0f ms"
                         .formatted(watchNanos.getCount(), Math.max(0, watchNanos.getMax()) / 1e6));
-        counts.put("  watches on nodes out of touch", Integer.toString(outOfTouch));
+        counts.put("  watches on nodes without quorum", Integer.toString(outOfTouch));
         boolean tried = !served.isEmpty() && !later.isEmpty() && watchNanos.getCount() > 0;
         return new HistoryCheck.Result(
                 counts,
                 violations,
-                tried ? List.of() : List.of("revocations: no calls before and after one, or no watch across it"));
+                tried ? List.of() : List.of("no revocation has calls before and after it, or no watch spans one"));
     }
 }

@@ -62,7 +62,7 @@ public final class WatchAssembly {
                 return Optional.of(new WatchStep.Bookmark(response.getBookmark().getRevision()));
             }
             case RESYNC -> clear();
-            case CONTENT_NOT_SET -> throw new IllegalArgumentException("a response of a watch without content");
+            case CONTENT_NOT_SET -> throw new IllegalArgumentException("watch response without content");
         }
         return Optional.empty();
     }

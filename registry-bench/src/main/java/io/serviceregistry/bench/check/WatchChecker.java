@@ -132,7 +132,7 @@ public final class WatchChecker {
     private void quiet(String promise, long toRevision) {
         Map<InstanceKey, WatchEvent> missed = net(replay.advance(toRevision));
         if (!missed.isEmpty()) {
-            violated(promise, "up to " + toRevision + " from " + position + " was not told: " + missed.values());
+            violated(promise, "missed events from " + position + " to " + toRevision + ": " + missed.values());
         }
         position = toRevision;
     }

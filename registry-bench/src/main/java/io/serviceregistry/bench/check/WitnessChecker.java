@@ -124,7 +124,7 @@ public final class WitnessChecker implements MergedLog.Visitor {
      */
     public List<Violation> end(List<ExportedEntry> uncommitted) {
         for (; next < answered.size(); next++) {
-            violated("AckedMeansDurable", answered.get(next), "is behind the end of the log");
+            violated("AckedMeansDurable", answered.get(next), "is beyond the end of the log");
         }
         uncommitted.forEach(entry -> entry.getEntry().getCommandsList().stream()
                 .filter(LoggedCommand::hasRequest)
@@ -132,7 +132,7 @@ public final class WitnessChecker implements MergedLog.Visitor {
         for (Op op : notApplied) {
             requestId(op).map(WitnessChecker::key).ifPresent(key -> {
                 if (byRequest.containsKey(key) || unclaimed.containsKey(key)) {
-                    violated("HonestErrors", op, "was said not to be applied, and is in the log");
+                    violated("HonestErrors", op, "was reported as not applied, but is in the log");
                 }
             });
         }
@@ -162,18 +162,18 @@ public final class WitnessChecker implements MergedLog.Visitor {
     private void checkWrite(Op op, List<Effect> effects) {
         int index = op.record().getCommandIndex();
         if (index >= effects.size() || !isCommandOf(op, effects.get(index).command())) {
-            violated("AckedMeansDurable", op, "is not in the log where its answer says");
+            violated("AckedMeansDurable", op, "is not in the log at the reported position");
             return;
         }
         Effect effect = effects.get(index);
         if (!effect.told().place().equals(effect.place())) {
-            violated("ExactlyOnce", op, "names a repetition: the answer is that of " + effect.told());
+            violated("ExactlyOnce", op, "reports the position of a retry; the first attempt is at " + effect.told());
         }
         if (effect.told().revision() != op.record().getRevision()) {
-            violated("Linearizable", op, "is at revision " + effect.told().revision() + " by the model");
+            violated("Linearizable", op, "is at revision " + effect.told().revision() + " in the model");
         }
         if (!isAnswerOf(op, effect.outcome())) {
-            violated("Linearizable", op, "came to " + oneLine(effect.outcome()) + " by the model");
+            violated("Linearizable", op, "has the outcome " + oneLine(effect.outcome()) + " in the model");
         }
     }
 
@@ -241,7 +241,7 @@ public final class WitnessChecker implements MergedLog.Visitor {
 
     private void checkRead(Op op, Model model) {
         if (op.record().getRevision() != model.revision()) {
-            violated("Linearizable", op, "is at revision " + model.revision() + " by the model");
+            violated("Linearizable", op, "is at revision " + model.revision() + " in the model");
         }
         Object expected;
         Object found;
@@ -283,7 +283,7 @@ public final class WitnessChecker implements MergedLog.Visitor {
             }
         }
         if (!expected.equals(found)) {
-            violated("Linearizable", op, "shows " + oneLine(found) + ", where the model has " + oneLine(expected));
+            violated("Linearizable", op, "returned " + oneLine(found) + ", but the model has " + oneLine(expected));
         }
     }
 
@@ -332,16 +332,16 @@ public final class WitnessChecker implements MergedLog.Visitor {
             if (op.kind().isWrite() && op.kind() != Op.Kind.RENEW) { // several clients' renewals share a command
                 Op other = written.put(place(op), op);
                 if (other != null) {
-                    violated("AckedMeansDurable", op, "is in the log where " + other.describe() + " was");
+                    violated("AckedMeansDurable", op, "has the same log position as " + other.describe());
                 }
             }
             if (op.read().getConsistency() == Consistency.CONSISTENCY_AT_LEAST
                     && op.record().getRevision() < op.read().getMinRevision()) {
-                violated("MonotonicReads", op, "is older than it was to be");
+                violated("MonotonicReads", op, "is older than the requested minimum revision");
             }
             long maxAge = op.read().getMaxAgeMillis();
             if (maxAge != 0 && (!op.record().hasAgeMillis() || op.record().getAgeMillis() > maxAge)) {
-                violated("LabelledReads", op, "may be older than it was to be");
+                violated("LabelledReads", op, "may be older than the requested maximum age");
             }
         }
     }

@@ -107,7 +107,7 @@ public final class Certificates {
         try {
             return making.call();
         } catch (Exception e) { // Netty declares no narrower type
-            throw new IllegalStateException("a certificate cannot be made", e);
+            throw new IllegalStateException("failed to create a certificate", e);
         }
     }
 

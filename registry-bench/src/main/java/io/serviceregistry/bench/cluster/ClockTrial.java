@@ -51,15 +51,15 @@ final class ClockTrial {
         // Only the last line counts, because the JVM may print notices before it.
         Matcher figures = SAID.matcher(said.substring(said.lastIndexOf('\n') + 1));
         if (!figures.matches()) {
-            return Optional.of("under a moved clock a JVM said: " + said);
+            return Optional.of("unexpected output of a JVM with a shifted clock: " + said);
         }
         long offMillis = Long.parseLong(figures.group(1)) - System.currentTimeMillis();
         if (Math.abs(offMillis - MOVED.toMillis()) > SLACK.toMillis()) {
-            return Optional.of("a clock that was moved by " + MOVED.toMillis() + " ms is off by " + offMillis);
+            return Optional.of("a clock that was shifted by " + MOVED.toMillis() + " ms is off by " + offMillis);
         }
         if (Long.parseLong(figures.group(2)) > LONGEST_WAIT.toMillis()
                 || Long.parseLong(figures.group(3)) > MOST_WAITS) {
-            return Optional.of("under a moved clock waits end at the wrong time: " + said);
+            return Optional.of("with a shifted clock, waits end at the wrong time: " + said);
         }
         return Optional.empty();
     }

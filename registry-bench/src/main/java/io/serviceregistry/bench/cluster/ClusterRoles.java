@@ -26,7 +26,7 @@ public record ClusterRoles(List<Node> nodes) {
         nodes = List.copyOf(nodes);
         long leaders = nodes.stream().filter(Node::leads).count();
         if (leaders != 1) {
-            throw new IllegalArgumentException("nodes: " + leaders + " lead (expected: 1)");
+            throw new IllegalArgumentException("nodes: " + leaders + " leaders (expected: 1)");
         }
     }
 
@@ -45,10 +45,9 @@ public record ClusterRoles(List<Node> nodes) {
             if (nodes.stream().filter(Node::leads).count() == 1) {
                 return new ClusterRoles(nodes);
             }
-            LockSupport.parkNanos(
-                    Insisting.LOOK_AGAIN_NANOS); // an election may be in progress
+            LockSupport.parkNanos(Insisting.LOOK_AGAIN_NANOS); // an election may be in progress
         }
-        throw new IllegalStateException("not one leader within " + Insisting.PATIENCE + " at " + addresses);
+        throw new IllegalStateException("no single leader within " + Insisting.PATIENCE + " at " + addresses);
     }
 
     /** Returns the role of the node with this id, or "?" if there is no such node. */

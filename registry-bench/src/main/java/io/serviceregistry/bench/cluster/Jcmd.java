@@ -36,7 +36,7 @@ public final class Jcmd {
     static long heapBytesInUse(String info) {
         Matcher used = HEAP_USED.matcher(info);
         if (!used.find()) {
-            throw new IllegalStateException("GC.heap_info: " + info + " (expected: what G1 says)");
+            throw new IllegalStateException("GC.heap_info: " + info + " (expected: the output of G1)");
         }
         return Long.parseLong(used.group(1)) << 10;
     }
@@ -66,7 +66,7 @@ public final class Jcmd {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while asking " + pid, e);
+            throw new IllegalStateException("interrupted while running jcmd on process " + pid, e);
         }
     }
 }

@@ -69,7 +69,7 @@ public final class SlowRelay implements AutoCloseable {
                 .bind(at)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IllegalStateException("no relay at " + at + ": " + bound.cause());
+            throw new IllegalStateException("failed to bind the proxy to " + at + ": " + bound.cause());
         }
         channels.add(bound.channel());
         return (InetSocketAddress) bound.channel().localAddress();

@@ -63,7 +63,7 @@ final class BackupDamage {
         try {
             RegistryClient.verifyBackup(copy);
             violations.add(new Violation(
-                    "BackupIsWhole", "a backup is taken for whole with bit " + bit + " flipped in byte " + position));
+                    "BackupIsWhole", "a backup passed verification with bit " + bit + " flipped in byte " + position));
         } catch (BackupDamagedException e) {
             change(file, position, bit); // detected, so restore the bit
         }

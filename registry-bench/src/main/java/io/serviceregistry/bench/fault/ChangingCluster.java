@@ -39,7 +39,7 @@ final class ChangingCluster extends WatchedCluster {
     void remove(String id) {
         leave(id);
         if (!Waiting.until(() -> !process(id).isAlive())) {
-            throw new IllegalStateException(id + " was removed and does not end");
+            throw new IllegalStateException(id + " was removed but did not exit");
         }
         awaitWhole("without " + id);
     }

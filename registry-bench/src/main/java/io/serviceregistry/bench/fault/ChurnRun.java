@@ -57,7 +57,7 @@ public final class ChurnRun {
             adding.cancel(false);
             List<Violation> violations = new ArrayList<>(FinalExamination.of(cluster));
             if (!Waiting.until(dead::allGone)) {
-                violations.add(new Violation("EventualExpiry", "dead instances stay though all is well"));
+                violations.add(new Violation("EventualExpiry", "abandoned instances remain on a healthy cluster"));
             }
             violations.addAll(dead.violations());
             return new Report(violations, List.of(), counts(cluster, dead));
@@ -112,8 +112,8 @@ public final class ChurnRun {
     private Map<String, String> counts(LoadedCluster cluster, DeadInstances dead) {
         Map<String, String> counts = new LinkedHashMap<>();
         changes.forEach((how, times) -> counts.put("leader changed by " + how, Integer.toString(times)));
-        counts.put("dead instances", Integer.toString(dead.size()));
-        counts.put("  stayed, share of 2 TTL + removal, registry time", distribution(dead.registryShares()));
+        counts.put("abandoned instances", Integer.toString(dead.size()));
+        counts.put("  lifetime / (2 TTL + removal), registry time", distribution(dead.registryShares()));
         double[] wall = dead.sharesOfBound();
         counts.put("  the same in wall time", distribution(wall));
         counts.put(

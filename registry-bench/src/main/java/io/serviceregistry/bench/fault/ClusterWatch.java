@@ -119,7 +119,7 @@ final class ClusterWatch {
         for (NodeCalls node : nodes) {
             StatusResponse status = status(node.node()).orElse(null);
             if (status == null) {
-                return Optional.of(node.node() + " does not answer");
+                return Optional.of(node.node() + " does not respond");
             }
             if (!status.getReady()) {
                 return Optional.of(node.node() + " is not ready: " + status.getNotReadyReason());

@@ -144,7 +144,7 @@ final class DeadInstances implements AutoCloseable {
             if (lastSeenMillis - grantedMillis > boundMillis() + SLACK_MILLIS && violations.isEmpty()) {
                 violations.add(new Violation(
                         "EventualExpiry",
-                        service + " is still there " + (lastSeenMillis - grantedMillis)
+                        service + " is still registered " + (lastSeenMillis - grantedMillis)
                                 + " ms of registry time after its last renewal; bound: " + boundMillis() + " ms"));
             }
             lookLater();

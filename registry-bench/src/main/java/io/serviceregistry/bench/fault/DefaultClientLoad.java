@@ -108,7 +108,8 @@ final class DefaultClientLoad implements AutoCloseable {
                     if (answer.header().revision() < granted.revision()) {
                         wrong(new Violation(
                                 "Linearizable",
-                                "a read begun after revision " + granted.revision() + " was acknowledged shows "
+                                "a read started after revision " + granted.revision()
+                                        + " was acknowledged returned revision "
                                         + answer.header().revision()));
                     }
                 });
@@ -189,7 +190,7 @@ final class DefaultClientLoad implements AutoCloseable {
 
     /** Returns a one-line progress summary. */
     String summary() {
-        return "%d registered, %d failed, %d under way".formatted(count("register"), failures(), underWay.get());
+        return "%d registered, %d failed, %d in flight".formatted(count("register"), failures(), underWay.get());
     }
 
     private long count(String method) {
@@ -201,12 +202,12 @@ final class DefaultClientLoad implements AutoCloseable {
         Map<String, String> counts = new LinkedHashMap<>();
         for (String method : List.of("register", "renew", "deregister", "discover")) {
             counts.put(
-                    method + ": answered, failed",
+                    method + ": succeeded, failed",
                     count(method) + ", "
                             + failed.getOrDefault(method, new AtomicLong()).get());
         }
         counts.put("longest call", longestNanos.get() / 1_000_000 + " ms");
-        counts.put("registrations not begun, as too many were under way", Long.toString(heldBack.get()));
+        counts.put("registrations skipped, too many in flight", Long.toString(heldBack.get()));
         return counts;
     }
 

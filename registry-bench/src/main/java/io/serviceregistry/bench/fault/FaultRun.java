@@ -71,18 +71,17 @@ public final class FaultRun {
 
     private Report run() {
         Baseline baseline = Baseline.measure(cluster);
-        progress.accept("the load gets %.0f writes a second through".formatted(baseline.writesPerSecond()));
+        progress.accept("baseline: %.0f writes per second".formatted(baseline.writesPerSecond()));
         Set<Violation> violations = new LinkedHashSet<>();
         while (done < scenario.faults() && violations.isEmpty()) {
             if (baseline.await()) {
                 cluster.elapse(Duration.ofMillis(random.nextInt(MOST_MILLIS_BEFORE)));
                 violations.addAll(round());
             } else {
-                violations.add(
-                        new Violation("Availability", "the load does not get through any more after fault " + done));
+                violations.add(new Violation("Availability", "throughput did not recover after fault " + done));
             }
         }
-        progress.accept("examining");
+        progress.accept("running the final checks");
         violations.addAll(violations.isEmpty() ? FinalExamination.of(cluster) : cluster.violations());
         Map<String, String> shown = new LinkedHashMap<>();
         shown.put("faults", Integer.toString(done));
@@ -124,9 +123,9 @@ public final class FaultRun {
         }
         Optional<String> ailment = cluster.awaitHealth();
         if (ailment.isPresent()) {
-            violations.add(new Violation("Availability", "the cluster does not heal: " + ailment.get()));
+            violations.add(new Violation("Availability", "the cluster did not recover: " + ailment.get()));
         } else {
-            progress.accept("  whole again after %.1f s".formatted((System.nanoTime() - healedNanos) / 1e9));
+            progress.accept("  healthy again after %.1f s".formatted((System.nanoTime() - healedNanos) / 1e9));
         }
         if (plan.stopAtFirst()) {
             violations.addAll(cluster.violationsInHistory());

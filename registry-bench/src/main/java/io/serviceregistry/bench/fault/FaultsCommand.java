@@ -24,15 +24,15 @@ import picocli.CommandLine.Spec;
         name = "faults",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs a cluster of processes under load, with leases of 3 to 5 s and readers and writers on every node,"
-                    + " attacks its leader, and judges the history.",
-            "Isolations need root, ip and iptables; without them they are skipped, and the verdict says so."
+            "Runs a local cluster under load, with leases of 3 to 5 s and readers and writers on every node,"
+                    + " injects faults, and checks the recorded history.",
+            "Isolations need root, ip and iptables; without them they are reported as skipped."
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:clean",
-            "1:a promise was broken, or the run could not be made; logs, data and history are kept",
-            "2:wrong usage"
+            "1:a guarantee was violated, or the run failed; logs, data and history are kept",
+            "2:usage error"
         })
 public final class FaultsCommand implements Callable<Integer> {
     private static final String SECURED = "leader, outage, churn, power, partial-power, damage and storm";
@@ -68,91 +68,97 @@ public final class FaultsCommand implements Callable<Integer> {
         Report of(FaultsCommand command, FaultPlan plan, Consumer<String> progress);
     }
 
-    @Option(names = "--seed", description = "Where all choices come from. Default: a new one, which is printed.")
+    @Option(names = "--seed", description = "The seed of all random choices. Default: random, and printed.")
     private @Nullable Long seed;
 
     @Option(
             names = "--scenario",
             defaultValue = "leader",
             description = {
-                "leader: the faults below at random moments, aimed at the leader.",
+                "leader: kills, pauses and isolations of the leader at random moments.",
                 "outage: all nodes down for three times the longest TTL.",
-                "churn: another leader every 3 s.",
+                "churn: a leader change every 3 s.",
                 "power: power cuts of all nodes at once, which tear unsynced writes; needs root and loop devices.",
-                "partial-power: such cuts of one node, and of the other nodes just after a vote.",
+                "partial-power: power cuts of one node, and of the other nodes just after a vote.",
                 "damage: random damage to a file of one node, while another node is down or partitioned.",
-                "watch: a hundred watches over fifty busy services, nodes killed.",
-                "storm: faults of many kinds, of processes, disks, clocks and the network, one after another and two at once.",
-                "kills: the leader killed again and again; for how long is no write acknowledged?",
-                "lapse: leases of many services that die at once, without and with the storm governor.",
-                "members: nodes added, removed, replaced and restarted, leadership moved, a backup taken, and no request fails; the",
-                "backup is then restored to one and to five nodes.",
+                "watch: 100 watches on 50 busy services while nodes are killed.",
+                "storm: a random mix of process, disk, clock and network faults, one or two at a time.",
+                "kills: repeated leader kills; measures how long writes are unavailable.",
+                "lapse: a mass expiry of leases, without and with self-preservation.",
+                "members: membership changes, restarts, leadership transfers and a backup, without a failed request;",
+                "the backup is then restored to one and to five nodes.",
                 "Default: ${DEFAULT-VALUE}"
             })
     private Name scenario = Name.LEADER;
 
-    @Option(names = "--kills", description = "Default: 30; of kills 100")
+    @Option(names = "--kills", description = "Leader kills. Default: 30, or 100 in the kills scenario.")
     private @Nullable Integer kills;
 
-    @Option(names = "--pauses", defaultValue = "30", description = "Default: ${DEFAULT-VALUE}")
+    @Option(names = "--pauses", defaultValue = "30", description = "Leader pauses. Default: ${DEFAULT-VALUE}")
     private int pauses;
 
-    @Option(names = "--isolations", defaultValue = "30", description = "Default: ${DEFAULT-VALUE}")
+    @Option(names = "--isolations", defaultValue = "30", description = "Leader isolations. Default: ${DEFAULT-VALUE}")
     private int isolations;
 
     @Option(
             names = "--cuts",
             defaultValue = "30",
-            description = "Power cuts, of power and partial-power. Default: ${DEFAULT-VALUE}")
+            description = "Power cuts (power, partial-power). Default: ${DEFAULT-VALUE}")
     private int cuts;
 
-    @Option(names = "--faults", defaultValue = "60", description = "Of storm and damage. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--faults",
+            defaultValue = "60",
+            description = "Faults to inject (storm, damage). Default: ${DEFAULT-VALUE}")
     private int faults;
 
     @Option(
             names = "--seconds",
             defaultValue = "120",
-            description = "For how long, of churn and watch. Default: ${DEFAULT-VALUE}")
+            description = "Duration of the run (churn, watch). Default: ${DEFAULT-VALUE}")
     private int seconds;
 
-    @Option(names = "--nodes", defaultValue = "3", description = "3 or 5. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--nodes", defaultValue = "3", description = "Cluster size, 3 or 5. Default: ${DEFAULT-VALUE}")
     private int nodes;
 
     @Option(
             names = "--rate",
             defaultValue = "500",
-            description = "Registrations a second, of members. Default: ${DEFAULT-VALUE}")
+            description = "Registrations per second (members). Default: ${DEFAULT-VALUE}")
     private int rate;
 
     @Option(
             names = "--leases",
             defaultValue = "10000",
-            description = "Leases kept alive all the while, of members. Default: ${DEFAULT-VALUE}")
+            description = "Leases renewed throughout the run (members). Default: ${DEFAULT-VALUE}")
     private int leases;
 
     @Option(
             names = "--dying",
             defaultValue = "100000",
-            description = "Leases that die at once, of lapse. Default: ${DEFAULT-VALUE}")
+            description = "Leases that expire at once (lapse). Default: ${DEFAULT-VALUE}")
     private int dying;
 
     @Option(
             names = "--pace",
             defaultValue = "1",
-            description =
-                    "How many times the usual rate writers and readers of keys go at, 1 to 20. Default: ${DEFAULT-VALUE}")
+            description = "Rate multiplier of the per-node readers and writers, 1 to 20. Default: ${DEFAULT-VALUE}")
     private int pace;
 
     @Option(
             names = "--secure",
-            description = "TLS and rights, while certificates are renewed, the root changes and tokens are revoked. Of "
+            description = "Use TLS and access control, while rotating certificates and revoking tokens. Scenarios: "
                     + SECURED + '.')
     private boolean secure;
 
-    @Option(names = "--short", description = "The short form of members: one rolling restart, 8 s of moved leadership.")
+    @Option(
+            names = "--short",
+            description = "Shorten the members scenario to one rolling restart and 8 s of leadership transfers.")
     private boolean shortForm;
 
-    @Option(names = "--directory", description = "For configurations, logs and data. Default: a temporary one.")
+    @Option(
+            names = "--directory",
+            description = "The directory for configuration files, logs and data. Default: a temporary one.")
     private @Nullable Path directory;
 
     @Option(names = "--keep", description = "Keep logs and data of a clean run too.")
@@ -173,7 +179,7 @@ public final class FaultsCommand implements Callable<Integer> {
                                 Name.DAMAGE,
                                 Name.STORM)
                         .contains(scenario)) {
-            throw new ParameterException(spec.commandLine(), "--secure goes with the scenarios " + SECURED + " alone");
+            throw new ParameterException(spec.commandLine(), "--secure is only supported by the scenarios " + SECURED);
         }
         PrintStream out = System.out;
         long theSeed = seed == null ? new Random().nextInt(1_000_000) : seed;

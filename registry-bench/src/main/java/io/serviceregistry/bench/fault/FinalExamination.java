@@ -61,7 +61,7 @@ final class FinalExamination {
     private boolean isWhole(String when) {
         var ailment = cluster.awaitHealth();
         ailment.ifPresent(text ->
-                violations.add(new Violation("Availability", "the cluster does not heal " + when + ": " + text)));
+                violations.add(new Violation("Availability", "the cluster did not recover " + when + ": " + text)));
         return ailment.isEmpty();
     }
 }

@@ -128,8 +128,8 @@ public final class KeptInstances implements AutoCloseable {
                 .filter(event -> END.contains(event.reason()))
                 .forEach(event -> ends.add(new Violation(
                         "NoEarlyExpiry",
-                        "a watch was told that " + event.key() + ' ' + event.reason() + " at revision "
-                                + event.revision() + ", though its client keeps it")));
+                        "a watch reported " + event.key() + ' ' + event.reason() + " at revision " + event.revision()
+                                + ", although its client renews it")));
     }
 
     /** Returns true if every watch is connected to a node and in sync. */
@@ -167,7 +167,7 @@ public final class KeptInstances implements AutoCloseable {
             if (recoveries + reRegistrations > 0 || kept.state().isFinal()) {
                 violations.add(new Violation(
                         "NoEarlyExpiry",
-                        kept.spec().key() + ", which the client library keeps, lapsed " + recoveries
+                        kept.spec().key() + ", which the client library renews, expired " + recoveries
                                 + " times and had to register again " + reRegistrations + " times; it is "
                                 + kept.state()));
             }
@@ -184,12 +184,12 @@ public final class KeptInstances implements AutoCloseable {
             Instance instance = held.get(key);
             if (instance == null || instance.getLeaseId() != start.leaseId()) {
                 violations.add(new Violation(
-                        "AckedMeansDurable", node + " does not hold " + key + " with lease " + start.leaseId()));
+                        "AckedMeansDurable", node + " does not have " + key + " with lease " + start.leaseId()));
             } else if (instance.getLapses() > start.lapses()) {
                 violations.add(new Violation(
                         "NoEarlyExpiry",
-                        node + " counts " + (instance.getLapses() - start.lapses()) + " lapses of " + key
-                                + ", which the client library keeps"));
+                        node + " counts " + (instance.getLapses() - start.lapses()) + " expiries of " + key
+                                + ", which the client library renews"));
             }
         });
         return violations;

@@ -64,11 +64,11 @@ public final class KillsRun {
 
     private List<Violation> kill(int number) {
         if (!awaitAcknowledged(System.nanoTime() + STEADY_NANOS)) {
-            return List.of(new Violation("Availability", "writes do not go on before kill " + number));
+            return List.of(new Violation("Availability", "writes are stalled before kill " + number));
         }
         LockSupport.parkNanos(random.nextLong(NANOS_PER_SECOND));
         if (!Waiting.until(() -> cluster.watch().leader().isPresent())) {
-            return List.of(new Violation("Availability", "nobody leads before kill " + number));
+            return List.of(new Violation("Availability", "there is no leader before kill " + number));
         }
         String leader = cluster.watch().leader().orElseThrow();
         long term = cluster.watch().highestTerm();
@@ -88,7 +88,7 @@ public final class KillsRun {
         untilLed.took(ledNanos - killedNanos);
         outages.forEach(everyWriter::took);
         worstOfKill.took(Collections.max(outages));
-        progress.accept("kill %d of %d: leader %s, another after %d ms, without a write for %s ms, %d terms later"
+        progress.accept("kill %d of %d: leader %s, new leader after %d ms, write outages %s ms, %d terms later"
                 .formatted(
                         number,
                         plan.kills(),
@@ -117,7 +117,7 @@ public final class KillsRun {
                 Long.toString(
                         writers.stream().mapToLong(SteadyWriter::acknowledged).sum()));
         counts.put(
-                "writes that the client gave up",
+                "writes failed after all retries",
                 Long.toString(writers.stream().mapToLong(SteadyWriter::failures).sum()));
         counts.put("digests compared", Long.toString(cluster.digests().compared()));
         return counts;

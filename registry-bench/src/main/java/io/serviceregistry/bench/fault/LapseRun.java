@@ -77,13 +77,13 @@ public final class LapseRun {
         for (LapseRun run : List.of(
                 new LapseRun(
                         plan.in("ungoverned").withSettings("storm:\n  percent: 100\n"),
-                        "without the governor",
+                        "without self-preservation",
                         leases,
                         Duration.ZERO,
                         progress),
                 new LapseRun(
                         plan.in("governed").withSettings("storm:\n  max-hold: " + HOLD.toSeconds() + "s\n"),
-                        "with the governor",
+                        "with self-preservation",
                         leases,
                         HOLD,
                         progress))) {
@@ -110,16 +110,16 @@ public final class LapseRun {
             Duration ttl = SHORTEST_TTL.plus(TTL_OF_A_THOUSAND.multipliedBy(leases / 1_000));
             DyingLeases dying = new DyingLeases(leases, ttl, addresses, plan.seed());
             dying.renewForTheLastTime(cluster.calls().get(0));
-            progress.accept(name + ": " + dying.count() + " leases will die within "
+            progress.accept(name + ": " + dying.count() + " leases will expire within "
                     + (dying.lastDeadMillis() - dying.firstDeadMillis()) + " ms of registry time");
             awaitTime(dying.firstDeadMillis() - SLACK_MILLIS);
             probe.beginToMeasure();
             watchThemGo(dying);
             probe.close();
             violations.addAll(living.violations());
-            counts.put("renewals of the living meanwhile", probe.took() + "; others: " + probe.others());
+            counts.put("renewals of live leases meanwhile", probe.took() + "; others: " + probe.others());
             counts.put(
-                    "lapses of " + LIVING + " living leases",
+                    "expiries of " + LIVING + " live leases",
                     Integer.toString(living.violations().size()));
         }
         violations.addAll(cluster.digests().violations());
@@ -129,7 +129,7 @@ public final class LapseRun {
     private void warmUp(List<String> addresses) {
         DyingLeases unused = new DyingLeases(Math.min(leases, MOST_TO_WARM_UP), WARM_UP_TTL, addresses, plan.seed());
         if (!Waiting.until(this::areAlone)) {
-            throw new IllegalStateException("what died to warm up does not go");
+            throw new IllegalStateException("the expired warm-up instances were not removed");
         }
     }
 
@@ -150,10 +150,10 @@ public final class LapseRun {
             if (!firstGone[0] && least < dying.count() + ALONE) {
                 firstGone[0] = true;
                 counts.put(
-                        "the first gone after TTL and " + stays(),
+                        "first removed after TTL and " + stays(),
                         (timeMillis - dying.firstDeadMillis() - stayMillis) + " ms");
                 if (timeMillis < dying.firstDeadMillis() + stayMillis) {
-                    violations.add(new Violation("NoEarlyExpiry", "leases are gone before they are due"));
+                    violations.add(new Violation("NoEarlyExpiry", "instances were removed before they were due"));
                 }
             }
             if (!hold.isZero() && !firstGone[0] && timeMillis > dying.lastDeadMillis() + SLACK_MILLIS) {
@@ -163,16 +163,18 @@ public final class LapseRun {
             return areAlone();
         });
         long lateMillis = registryTimeMillis() - boundMillis;
-        counts.put("all gone from all nodes after TTL and " + stays(), lateMillis + " ms");
-        counts.put("answers looked at while they were held", Integer.toString(heldAnswers));
+        counts.put("all removed from all nodes after TTL and " + stays(), lateMillis + " ms");
+        counts.put("responses checked during self-preservation", Integer.toString(heldAnswers));
         if (!gone || lateMillis > slackMillis) {
             violations.add(new Violation(
-                    "EventualExpiry", "dead leases stay for " + lateMillis + " ms; bound: " + slackMillis + " ms"));
+                    "EventualExpiry",
+                    "the removal of expired instances is late by " + lateMillis + " ms; bound: " + slackMillis
+                            + " ms"));
         }
     }
 
     private String stays() {
-        return hold.isZero() ? "removal" : "hold";
+        return hold.isZero() ? "removal delay" : "self-preservation";
     }
 
     /**
@@ -186,15 +188,15 @@ public final class LapseRun {
         if (stillHeld) {
             heldAnswers++;
             if (!DyingLeases.isHeldAndLabelled(answer)) {
-                violations.add(
-                        new Violation("StormGovernor", node.node() + " does not answer what is held: " + answer));
+                violations.add(new Violation(
+                        "StormGovernor", node.node() + " does not return the preserved instances: " + answer));
             }
         }
     }
 
     private void awaitTime(long registryTimeMillis) {
         if (!Waiting.until(() -> registryTimeMillis() >= registryTimeMillis)) {
-            throw new IllegalStateException("registry time does not go on");
+            throw new IllegalStateException("registry time does not advance");
         }
     }
 

@@ -223,7 +223,7 @@ final class LateHolders {
         private void judge(long callNanos, List<Heard> answers) {
             for (Heard answer : answers) {
                 if (answer.status() == RenewalStatus.RENEWAL_STATUS_RECOVERED) {
-                    life.lapsed(callNanos, answer.atNanos(), "lapsed");
+                    life.lapsed(callNanos, answer.atNanos(), "expired");
                     return;
                 }
             }
@@ -236,7 +236,7 @@ final class LateHolders {
             answers.stream()
                     .filter(Heard::isAnswer)
                     .findFirst()
-                    .ifPresent(answer -> life.lapsed(callNanos, answer.atNanos(), "gone"));
+                    .ifPresent(answer -> life.lapsed(callNanos, answer.atNanos(), "removed"));
         }
 
         /**

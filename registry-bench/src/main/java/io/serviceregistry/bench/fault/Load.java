@@ -70,9 +70,9 @@ final class Load implements AutoCloseable {
         if (!hasLeaseHolders()) {
             return;
         }
-        progress.accept("registering " + plan.kept() + " instances to keep, " + plan.late() + " to renew late");
+        progress.accept("registering " + plan.kept() + " auto-renewed instances, " + plan.late() + " to renew late");
         kept.register(plan.kept(), TTLS);
-        progress.accept("waiting until no lease has lapsed for a TTL");
+        progress.accept("waiting until no lease has expired for a TTL");
         awaitCalm(calls);
         late.register(plan.late());
     }
@@ -88,7 +88,7 @@ final class Load implements AutoCloseable {
         long before;
         do {
             if (System.nanoTime() - endNanos >= 0) {
-                throw new IllegalStateException("leases lapse without any fault: is the machine too busy?");
+                throw new IllegalStateException("leases expire without any fault; the machine may be overloaded");
             }
             before = lapses(held);
             Waiting.elapse(LONGEST_TTL);

@@ -158,7 +158,7 @@ final class LoadedCluster extends WatchedCluster implements Ground {
     private Optional<String> ended() {
         return nodes().stream()
                 .filter(node -> !process(node).isAlive())
-                .map(node -> node + " has ended with exit code "
+                .map(node -> node + " has exited with code "
                         + process(node).exitCode().orElseThrow())
                 .findFirst();
     }
@@ -179,7 +179,7 @@ final class LoadedCluster extends WatchedCluster implements Ground {
                 down.add(node);
                 deaths.add(new Violation(
                         "Availability",
-                        node + " ended by itself with exit code "
+                        node + " exited unexpectedly with code "
                                 + process(node).exitCode().orElse(-1)));
             }
         }

@@ -100,7 +100,7 @@ public final class MembersRun {
 
     private Report all() {
         cluster.start();
-        progress.accept("registering " + size.leases() + " instances to keep");
+        progress.accept("registering " + size.leases() + " auto-renewed instances");
         leases.register(size.leases(), List.of(TTL));
         leases.beginToJudge(Map.of());
         leases.watch();
@@ -139,20 +139,20 @@ public final class MembersRun {
         violations.addAll(leases.violations());
         violations.addAll(cluster.digests().violations());
         counts.putAll(load.counts());
-        counts.put("leases kept", Integer.toString(size.leases()));
+        counts.put("auto-renewed leases", Integer.toString(size.leases()));
         counts.put("  renewals", Long.toString(leases.renewals()));
         counts.put(
                 "terms with a leader",
-                Integer.toString(cluster.watch().termsLed()) + " since the members changed last");
+                Integer.toString(cluster.watch().termsLed()) + " since the last membership change");
         counts.put("digests compared", Long.toString(cluster.digests().compared()));
     }
 
     private void changeMembers() {
         List<String> first = new ArrayList<>(cluster.nodes());
         for (int i = 0; i < 2; i++) {
-            during("a new node joins", () -> progress.accept("  " + cluster.grow() + " votes"));
+            during("a new node joins", () -> progress.accept("  " + cluster.grow() + " is a voter"));
         }
-        progress.accept("waiting until clients know the new nodes");
+        progress.accept("waiting until the clients have discovered the new nodes");
         elapse(CLIENTS_LEARN);
         for (int i = 0; i < 2; i++) {
             String leaves = first.remove(random.nextInt(first.size()));
@@ -169,7 +169,7 @@ public final class MembersRun {
         Path file = plan.directory().resolve("backup");
         SourceBackup[] taken = new SourceBackup[1];
         during(
-                follower + ", which follows, gives a backup",
+                "a backup is taken from follower " + follower,
                 () -> taken[0] =
                         SourceBackup.take(cluster.cluster().address(follower), file, cluster.digests(), random));
         SourceBackup backup = taken[0];
@@ -190,7 +190,7 @@ public final class MembersRun {
         BackupDamage damage = BackupDamage.of(backup.file(), random);
         violations.addAll(damage.violations());
         counts.put(
-                "  bits flipped, not refused",
+                "  bits flipped, not detected",
                 damage.flips() + ", " + damage.violations().size());
         for (int clusterSize : RESTORED_SIZES) {
             progress.accept("restoring it to " + clusterSize + (clusterSize == 1 ? " node" : " nodes"));
@@ -200,7 +200,7 @@ public final class MembersRun {
             }
         }
         int nodes = RESTORED_SIZES.stream().mapToInt(Integer::intValue).sum();
-        counts.put("  nodes restored and examined", Integer.toString(nodes));
+        counts.put("  nodes restored and verified", Integer.toString(nodes));
         return nodes;
     }
 
@@ -222,13 +222,13 @@ public final class MembersRun {
         while (endNanos - System.nanoTime() > 0) {
             long nextNanos = System.nanoTime() + TRANSFER_EVERY.toNanos();
             var refusal = cluster.transfer();
-            refusal.ifPresent(why -> progress.accept("leadership stays: " + why));
+            refusal.ifPresent(why -> progress.accept("leadership transfer failed: " + why));
             moved += refusal.isEmpty() ? 1 : 0;
             refused += refusal.isEmpty() ? 0 : 1;
-            tellFailures("leadership moved, the " + (moved + refused) + ". time");
+            tellFailures("leadership transfer " + (moved + refused));
             elapse(Duration.ofNanos(Math.max(0, nextNanos - System.nanoTime())));
         }
-        counts.put("leadership moved, not moved", moved + ", " + refused);
+        counts.put("leadership transfers: succeeded, failed", moved + ", " + refused);
     }
 
     private void during(String what, Runnable change) {
@@ -236,7 +236,7 @@ public final class MembersRun {
         long beganNanos = System.nanoTime();
         change.run();
         progress.accept(
-                "  whole again after %.1f s, %s".formatted((System.nanoTime() - beganNanos) / 1e9, load.summary()));
+                "  healthy again after %.1f s, %s".formatted((System.nanoTime() - beganNanos) / 1e9, load.summary()));
         tellFailures(what);
         elapse(size.betweenChanges());
     }
@@ -244,25 +244,25 @@ public final class MembersRun {
     private void tellFailures(String what) {
         long failures = load.failures();
         if (failures > failuresBefore) {
-            progress.accept("  FAILED: " + (failures - failuresBefore) + " requests while " + what);
+            progress.accept("  FAILED: " + (failures - failuresBefore) + " requests during the step: " + what);
             failuresBefore = failures;
         }
     }
 
     private void examine() {
-        progress.accept("letting the last requests end, and a TTL pass");
+        progress.accept("waiting for one TTL and for the last requests");
         elapse(TTL.plusSeconds(1)); // a lease whose renewal was lost in the last change expires by then
         if (!Waiting.until(load::stop)) {
-            violations.add(new Violation("Availability", "requests never end"));
+            violations.add(new Violation("Availability", "some requests never completed"));
         }
         if (!Waiting.until(leases::areWatched)) {
-            violations.add(new Violation("Availability", "a watch has lost the cluster"));
+            violations.add(new Violation("Availability", "a watch did not reconnect to the cluster"));
         }
         cluster.awaitWhole("at the end");
-        progress.accept("examining " + cluster.nodes());
+        progress.accept("verifying " + cluster.nodes());
         cluster.calls().forEach(this::examine);
         counts.put(
-                "instances examined on each node",
+                "instances verified on each node",
                 Integer.toString(load.present().size() + leases.size()));
         cluster.disagreement().ifPresent(violations::add);
     }
@@ -274,13 +274,13 @@ public final class MembersRun {
             Instance instance = held.get(key);
             if (instance == null || instance.getLeaseId() != leaseId) {
                 violations.add(new Violation(
-                        "AckedMeansDurable", node.node() + " does not hold " + key + " with lease " + leaseId));
+                        "AckedMeansDurable", node.node() + " does not have " + key + " with lease " + leaseId));
             }
         });
         held.keySet().stream()
                 .filter(load::isGone)
                 .forEach(key -> violations.add(new Violation(
-                        "AckedMeansDurable", node.node() + " still holds " + key + ", which was deregistered")));
+                        "AckedMeansDurable", node.node() + " still has " + key + ", which was deregistered")));
     }
 
     private String any(List<String> nodes) {

@@ -223,7 +223,7 @@ final class RecordedLoad implements AutoCloseable {
         stopAsking();
         if (!Waiting.until(
                 () -> threads.isTerminated() && readers.values().stream().allMatch(Readers::isIdle))) {
-            throw new IllegalStateException("a client does not end");
+            throw new IllegalStateException("a client did not stop");
         }
     }
 

@@ -176,15 +176,15 @@ final class Recorder implements Closeable {
     /** Returns the operation statistics for the report. */
     synchronized Map<String, String> counts() {
         Map<String, String> counts = new LinkedHashMap<>();
-        counts.put("writes answered", count(Outcome.OUTCOME_OK));
-        counts.put("writes not applied, as was said", count(Outcome.OUTCOME_NOT_APPLIED));
-        counts.put("writes in doubt", count(Outcome.OUTCOME_INDETERMINATE));
+        counts.put("writes completed", count(Outcome.OUTCOME_OK));
+        counts.put("writes reported as not applied", count(Outcome.OUTCOME_NOT_APPLIED));
+        counts.put("writes indeterminate", count(Outcome.OUTCOME_INDETERMINATE));
         counts.put(
-                "reads answered",
+                "reads completed",
                 Long.toString(readsThrough.values().stream()
                         .mapToLong(Long::longValue)
                         .sum()));
-        counts.put("  of them by a node under attack", Long.toString(readsFromSick));
+        counts.put("  served by a faulty node", Long.toString(readsFromSick));
         failures.forEach((what, times) -> counts.put("attempts failed: " + what, Long.toString(times)));
         return counts;
     }

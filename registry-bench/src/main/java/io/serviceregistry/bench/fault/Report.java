@@ -35,20 +35,20 @@ public record Report(List<Violation> violations, List<String> skipped, Map<Strin
                 .certificates()
                 .map(Certificates::renewals)
                 .ifPresent(renewals -> counts.put(
-                        "renewals of certificates, new roots", renewals + ", " + renewals / Certificates.STEPS));
+                        "certificate renewals, root CA rotations", renewals + ", " + renewals / Certificates.STEPS));
         counts.putAll(cluster.load().recorded().history().counts());
         counts.put(
-                "leases kept by the client library",
+                "leases renewed by the client library",
                 Integer.toString(cluster.load().kept().size()));
         counts.put("  renewals", Long.toString(cluster.load().kept().renewals()));
         counts.put("leases renewed late", Integer.toString(cluster.load().late().size()));
         counts.put("  renewals", Long.toString(cluster.load().late().renewals()));
         counts.put(
-                "  lapses owed, not owed",
+                "  expiries: excused, early",
                 cluster.load().late().lapsesOwed() + ", "
                         + cluster.load().late().violations().size());
         counts.put(
-                "  lapses whose answer was lost",
+                "  expiries whose response was lost",
                 Long.toString(cluster.load().late().lapsesUnheard()));
         counts.put("digests compared", Long.toString(cluster.digests().compared()));
         return counts;

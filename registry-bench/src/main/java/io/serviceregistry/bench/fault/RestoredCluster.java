@@ -59,13 +59,13 @@ final class RestoredCluster implements AutoCloseable {
         }
         expected.forEach((key, instance) -> {
             if (!instance.equals(found.get(key))) {
-                differs(node + " was restored and holds of " + key.getInstanceId() + " of " + key.getService() + ": "
-                        + found.get(key) + "; the source held " + instance);
+                differs(node + " was restored and has, for " + key.getInstanceId() + " of " + key.getService() + ": "
+                        + found.get(key) + "; the source had " + instance);
             }
         });
         found.keySet().stream()
                 .filter(key -> !expected.containsKey(key))
-                .forEach(key -> differs(node + " was restored and holds " + key.getInstanceId() + " of "
+                .forEach(key -> differs(node + " was restored and has " + key.getInstanceId() + " of "
                         + key.getService() + ", which the source did not"));
     }
 

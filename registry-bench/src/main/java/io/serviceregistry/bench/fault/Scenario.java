@@ -95,14 +95,14 @@ public record Scenario(List<Kind> kinds, int faults, boolean atLeader, boolean i
             } catch (IllegalStateException e) {
                 around.has("full disk", Optional.of(String.valueOf(e.getMessage())));
             }
-            if (around.has("faults of the network", NetworkNamespaces.missing())) {
+            if (around.has("network faults", NetworkNamespaces.missing())) {
                 kinds.addAll(NetworkFaults.ALL);
                 if (around.has("slow links", NetworkNamespaces.missingDetours())) {
                     kinds.add(NetworkFaults.SLOW_LINKS);
                 }
                 around.addNetwork();
             }
-            if (around.has("jumps of the wall clock", MovableClocks.missing())) {
+            if (around.has("wall clock jumps", MovableClocks.missing())) {
                 kinds.addAll(ClockFaults.ALL);
                 around.addClocks();
             }

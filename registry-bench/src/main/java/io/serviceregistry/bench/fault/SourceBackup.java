@@ -44,12 +44,12 @@ record SourceBackup(Path file, BackupSummary summary, Map<InstanceKey, Instance>
                 SourceWatch watch = new SourceWatch(address, random)) {
             Files.createFile(file);
             if (!Waiting.until(() -> watch.hasCome(0))) {
-                throw new IllegalStateException("no watch begins at " + address);
+                throw new IllegalStateException("failed to start a watch on " + address);
             }
             for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
                 BackupSummary summary = client.backup(file, ReadOptions.linearizable(), BackupProgress.NONE);
                 if (!Waiting.until(() -> watch.hasCome(summary.revision()))) {
-                    throw new IllegalStateException("a watch never comes to revision " + summary.revision());
+                    throw new IllegalStateException("the watch did not reach revision " + summary.revision());
                 }
                 Optional<Map<InstanceKey, Instance>> content = watch.at(summary.revision());
                 if (content.isPresent() && Waiting.until(LATEST_LOOK, () -> digests.knows(summary.logIndex()))) {
@@ -58,7 +58,7 @@ record SourceBackup(Path file, BackupSummary summary, Map<InstanceKey, Instance>
                 }
             }
             throw new IllegalStateException(
-                    "of " + ATTEMPTS + " backups none was taken where the source told both its digest and its content");
+                    "of " + ATTEMPTS + " backups, none was at a position with a known digest and known content");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -102,7 +102,7 @@ final class StorageRun {
             faults.inject(++done);
             violations.addAll(awaitHealing());
         }
-        progress.accept("examining");
+        progress.accept("running the final checks");
         violations.addAll(violations.isEmpty() ? FinalExamination.of(cluster) : cluster.violations());
         Map<String, String> counts = new LinkedHashMap<>();
         counts.put("faults", Integer.toString(done));
@@ -117,7 +117,7 @@ final class StorageRun {
         List<Violation> violations = new ArrayList<>();
         cluster.awaitHealth()
                 .ifPresent(ailment -> violations.add(new Violation(
-                        "Availability", "the cluster does not heal after fault " + done + ": " + ailment)));
+                        "Availability", "the cluster did not recover after fault " + done + ": " + ailment)));
         Map<Repairs.Kind, Integer> repaired = repairs.readNew();
         fenced += repaired.containsKey(Repairs.Kind.LOG_FROM_LEADER) ? 1 : 0;
         if (violations.isEmpty()) {

@@ -97,7 +97,7 @@ final class Surroundings implements AutoCloseable {
 
     private static <T> T there(@Nullable T part) {
         if (part == null) {
-            throw new IllegalStateException("a fault of what the nodes do not have around them");
+            throw new IllegalStateException("the fault needs a network, clock or disk that was not set up");
         }
         return part;
     }

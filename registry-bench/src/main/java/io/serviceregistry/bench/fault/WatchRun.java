@@ -92,7 +92,7 @@ public final class WatchRun {
             library.awaitSynced(Waiting.PATIENCE);
             load.start();
             killNodes(client, library, System.nanoTime() + lasts.toNanos());
-            progress.accept("letting everything come to rest");
+            progress.accept("waiting for the cluster to settle");
             load.calmDown();
             Waiting.elapse(CALM);
             load.stop();
@@ -201,8 +201,8 @@ public final class WatchRun {
                         instance.key().service() + '/' + instance.key().instanceId(), instance.modifiedRevision()));
         return expected.equals(told)
                 ? Optional.empty()
-                : Optional.of(
-                        new Violation("Converges", "the library's watch holds " + told + ", expected " + expected));
+                : Optional.of(new Violation(
+                        "Converges", "the client library's watch has " + told + ", expected " + expected));
     }
 
     private Map<String, String> counts(WatchTruth truth, WatchedLoad load) {
@@ -212,7 +212,7 @@ public final class WatchRun {
         counts.put("changes", Integer.toString(truth.size()));
         counts.put("watches", Integer.toString(watches.size()));
         counts.put(
-                "  steps told",
+                "  steps delivered",
                 Long.toString(watches.stream()
                         .mapToLong(told -> told.steps().steps().size())
                         .sum()));

@@ -71,7 +71,7 @@ class WatchedCluster implements AutoCloseable {
     /** Starts a node that is not running. */
     public synchronized void restart(String node) {
         if (closed) {
-            throw new IllegalStateException("the run was ended");
+            throw new IllegalStateException("the cluster is already closed");
         }
         cluster.start(node);
     }
@@ -80,8 +80,8 @@ class WatchedCluster implements AutoCloseable {
     final void awaitWhole(String when) {
         long goal = watch.commitIndex();
         if (!Waiting.until(() -> watch.ailment(goal).isEmpty())) {
-            throw new IllegalStateException("the cluster is not whole " + when + ": "
-                    + watch.ailment(goal).orElse("it has just become so"));
+            throw new IllegalStateException("the cluster is not healthy " + when + ": "
+                    + watch.ailment(goal).orElse("it recovered only after the timeout"));
         }
     }
 
@@ -130,7 +130,7 @@ class WatchedCluster implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(new Violation(
                         "SameDigestAtSameIndex",
-                        "the nodes never showed one digest at one log index from " + logIndex));
+                        "the nodes never reported the same digest at a log index at or after " + logIndex));
     }
 
     /** Marks the cluster as closed, and returns true if it was not closed before. */

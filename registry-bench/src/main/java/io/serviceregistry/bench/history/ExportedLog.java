@@ -40,14 +40,14 @@ public record ExportedLog(String node, List<SnapshotRecord> state, List<Exported
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             ExportHeader header = ExportHeader.parseDelimitedFrom(in);
             if (header == null || header.getFormat() != FORMAT) {
-                throw new IOException(file + " is no exported log of format " + FORMAT);
+                throw new IOException(file + " is not an exported log of format " + FORMAT);
             }
             List<SnapshotRecord> state = new ArrayList<>();
             while (header.getHasState()
                     && (state.isEmpty() || !state.get(state.size() - 1).hasEnd())) {
                 SnapshotRecord record = SnapshotRecord.parseDelimitedFrom(in);
                 if (record == null) {
-                    throw new IOException(file + " is cut off");
+                    throw new IOException(file + " is truncated");
                 }
                 state.add(record);
             }
@@ -58,7 +58,7 @@ public record ExportedLog(String node, List<SnapshotRecord> state, List<Exported
                 item = ExportedItem.parseDelimitedFrom(in);
             }
             if (item == null || item.getEnd().getEntries() != entries.size()) {
-                throw new IOException(file + " is cut off");
+                throw new IOException(file + " is truncated");
             }
             return new ExportedLog(header.getNodeId(), state, entries);
         }

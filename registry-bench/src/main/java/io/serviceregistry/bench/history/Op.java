@@ -86,7 +86,7 @@ public record Op(Operation record, Kind kind) {
         try {
             return parser.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("an operation of a history has changed", e);
+            throw new IllegalStateException("failed to parse an operation that was already validated", e);
         }
     }
 

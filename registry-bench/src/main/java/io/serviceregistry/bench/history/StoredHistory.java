@@ -38,7 +38,7 @@ public record StoredHistory(
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             HistoryRecord first = HistoryRecord.parseDelimitedFrom(in);
             if (first == null || !first.hasHeader() || first.getHeader().getFormat() != HistoryWriter.FORMAT) {
-                throw new IOException(file + " is no history of format " + HistoryWriter.FORMAT);
+                throw new IOException(file + " is not a history of format " + HistoryWriter.FORMAT);
             }
             List<Op> operations = new ArrayList<>();
             SortedMap<Integer, List<WatchPiece>> watches = new TreeMap<>();

@@ -171,7 +171,7 @@ final class State {
             case ACCESS -> access = record.getAccess();
             case GRANT -> grants.put(record.getGrant().getWho(), record.getGrant());
             case AGREEMENT, DEED, END -> {}
-            case RECORD_NOT_SET -> throw new IllegalArgumentException("a record of a snapshot without content");
+            case RECORD_NOT_SET -> throw new IllegalArgumentException("snapshot record without content");
         }
     }
 

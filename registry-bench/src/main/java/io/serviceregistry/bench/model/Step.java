@@ -128,7 +128,7 @@ final class Step {
             case REMOVE_CRITICAL -> removeCritical(command.getRemoveCritical());
             case BARRIER, COMPARE_STATES -> Refusals.DONE;
             case COMMAND_NOT_SET ->
-                throw new IllegalArgumentException("a command that the model does not know: " + command);
+                throw new IllegalArgumentException("the model does not support the command: " + command);
         };
     }
 

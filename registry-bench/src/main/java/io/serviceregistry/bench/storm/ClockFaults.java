@@ -15,8 +15,8 @@ public final class ClockFaults {
 
     /** Clock jumps on a minority of the nodes and on all nodes, each node with its own offset. */
     public static final List<Kind> ALL = List.of(
-            Kind.of("jump of the wall clock", Reach.MINORITY, ClockFaults::jump),
-            Kind.of("wall clocks apart", Reach.ALL, ClockFaults::jump));
+            Kind.of("wall clock jump", Reach.MINORITY, ClockFaults::jump),
+            Kind.of("wall clock skew on all nodes", Reach.ALL, ClockFaults::jump));
 
     private ClockFaults() {}
 

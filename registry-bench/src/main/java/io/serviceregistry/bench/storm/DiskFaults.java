@@ -47,7 +47,7 @@ public final class DiskFaults {
                     .alone(),
             // Fails each write to the open log segment with ENOSPC.
             Kind.of(
-                            "failing write of the log",
+                            "failing log write",
                             Reach.ONE,
                             (ground, victims, random) -> failing(
                                     ground,
@@ -107,19 +107,19 @@ public final class DiskFaults {
         OptionalInt code = ground.process(node).exitCode();
         if (code.isEmpty()) {
             ground.process(node).kill();
-            return Optional.of(node + " went on although its disk had failed");
+            return Optional.of(node + " kept running although its disk had failed");
         }
         return code.getAsInt() == DISK_FAILED
                 ? Optional.empty()
-                : Optional.of(
-                        node + " ended with " + code.getAsInt() + " of a failed disk (expected: " + DISK_FAILED + ')');
+                : Optional.of(node + " exited with code " + code.getAsInt() + " after a disk failure (expected: "
+                        + DISK_FAILED + ')');
     }
 
     private static Path openLog(Path data) {
         try (Stream<Path> files = Files.walk(data.resolve("raft"))) {
             return files.filter(file -> file.getFileName().toString().startsWith("log_inprogress"))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalStateException("no log is written in " + data));
+                    .orElseThrow(() -> new IllegalStateException("no open log segment in " + data));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

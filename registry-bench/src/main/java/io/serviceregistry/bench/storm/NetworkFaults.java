@@ -17,8 +17,8 @@ public final class NetworkFaults {
     private static final Duration RESET = Duration.ofMillis(300);
 
     /** Partitions the leader from all other nodes. */
-    public static final Kind LEADER_ISOLATED = kind(
-            "isolation of the leader", Reach.LEADER, (ground, victims, random) -> cutOff(ground, victims, true, true));
+    public static final Kind LEADER_ISOLATED =
+            kind("leader isolation", Reach.LEADER, (ground, victims, random) -> cutOff(ground, victims, true, true));
 
     /** All network faults except {@link #SLOW_LINKS}, which has additional requirements on the machine. */
     public static final List<Kind> ALL = List.of(
@@ -27,9 +27,9 @@ public final class NetworkFaults {
             kind("bridge", Reach.ALL, NetworkFaults::bridge),
             kind("ring", Reach.ALL, NetworkFaults::ring),
             // Asymmetric partition: a node can send to its peers, but receives nothing from them.
-            kind("one-way in", Reach.ONE, (ground, victims, random) -> cutOff(ground, victims, true, false)),
+            kind("inbound partition", Reach.ONE, (ground, victims, random) -> cutOff(ground, victims, true, false)),
             // Asymmetric partition: a node receives from its peers, but cannot send to them.
-            kind("one-way out", Reach.ONE, (ground, victims, random) -> cutOff(ground, victims, false, true)),
+            kind("outbound partition", Reach.ONE, (ground, victims, random) -> cutOff(ground, victims, false, true)),
             kind("packet loss", Reach.ONE, (ground, victims, random) -> {
                 int percent = random.nextInt(5, 31);
                 fromOthers(ground, victims, (other, node) -> ground.network().lose(other, node, percent));
@@ -40,7 +40,7 @@ public final class NetworkFaults {
                     Reach.ONE,
                     (ground, victims, random) -> fromOthers(ground, victims, ground.network()::reset)),
             // Limits a node's outgoing bandwidth, so that its packets are queued for up to 0.4 s.
-            Kind.of("delay on a narrow line", Reach.ONE, (ground, victims, random) -> {
+            Kind.of("limited bandwidth", Reach.ONE, (ground, victims, random) -> {
                         ground.attack(victims.get(0));
                         ground.network().narrow(victims.get(0), random.nextInt(500, 2_000));
                         return Injury.of(time(random), () -> ground.network().widen(victims.get(0)));

@@ -41,14 +41,14 @@ public final class ProcessFaults {
                 return Injury.of(Kind.between(0, 1_000, random), () -> victims.forEach(ground::restart));
             }),
             // Kills all nodes, and restarts them in random order.
-            Kind.of("kill of all", Reach.ALL, (ground, victims, random) -> {
+            Kind.of("kill of all nodes", Reach.ALL, (ground, victims, random) -> {
                 ground.kill(victims);
                 List<String> order = Lots.shuffled(victims, random);
                 return Injury.of(Kind.between(200, 3_000, random), () -> order.forEach(ground::restart));
             }),
             // Pauses all nodes for 1 to 8 s, which can exceed the TTL of the workload's leases.
             Kind.of(
-                    "pause of all",
+                    "pause of all nodes",
                     Reach.ALL,
                     (ground, victims, random) -> pause(ground, victims, Kind.between(1_000, 8_000, random))),
             Kind.of("kills in quick succession", Reach.ALL, ProcessFaults::killInSuccession));

@@ -47,8 +47,8 @@ class RevocationCheckerTest {
         assertThat(broken()).isEmpty();
         assertThat(check().counts())
                 .containsEntry("tokens revoked", "1")
-                .containsEntry("  calls begun afterwards", "refused=1")
-                .containsEntry("  watches ended", "1, the slowest after 40 ms");
+                .containsEntry("  calls started afterwards", "rejected=1")
+                .containsEntry("  watches closed", "1, the slowest after 40 ms");
     }
 
     @ParameterizedTest
@@ -85,7 +85,7 @@ class RevocationCheckerTest {
         read("n2", 1_700, 4_000, Consistency.CONSISTENCY_LINEARIZABLE);
         use(Kind.KIND_WATCHING, "n2", 100, 4_000, "PERMISSION_CHANGED");
         assertThat(broken()).isEmpty();
-        assertThat(check().counts()).containsEntry("  watches on nodes out of touch", "1");
+        assertThat(check().counts()).containsEntry("  watches on nodes without quorum", "1");
     }
 
     private void use(Kind kind, String node, long fromMillis, long toMillis, String reason) {

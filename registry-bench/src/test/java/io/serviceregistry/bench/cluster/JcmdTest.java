@@ -27,6 +27,6 @@ class JcmdTest {
     @Test
     void anotherCollectorIsRefused() {
         assertThatThrownBy(() -> Jcmd.heapBytesInUse("4711:\n PSYoungGen      total 9K, used 1K\n"))
-                .hasMessageContaining("what G1 says");
+                .hasMessageContaining("the output of G1");
     }
 }

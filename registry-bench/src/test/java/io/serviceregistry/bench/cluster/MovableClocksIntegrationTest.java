@@ -51,7 +51,7 @@ class MovableClocksIntegrationTest {
                 .isEmpty();
         assertThat(ClockTrial.judge("cannot be preloaded").orElseThrow()).contains("cannot be preloaded");
         assertThat(ClockTrial.judge(System.currentTimeMillis() + " 200 1").orElseThrow())
-                .startsWith("a clock that was moved by 864000000 ms is off by ");
+                .startsWith("a clock that was shifted by 864000000 ms is off by ");
         assertThat(ClockTrial.judge(moved + " 200 93000").orElseThrow()).contains("waits end at the wrong time");
     }
 

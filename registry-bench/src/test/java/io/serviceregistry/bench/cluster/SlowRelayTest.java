@@ -95,7 +95,7 @@ class SlowRelayTest {
 
             assertThatThrownBy(() -> relay.relay(taken, taken))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("no relay at " + taken);
+                    .hasMessageContaining("failed to bind the proxy to " + taken);
         }
     }
 

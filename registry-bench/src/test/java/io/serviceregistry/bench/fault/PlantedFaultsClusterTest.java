@@ -62,7 +62,7 @@ class PlantedFaultsClusterTest {
     @Test
     void aMissingGraceIsFound() {
         mustBeFound(
-                "a new leader gives no grace",
+                "a new leader grants no grace period",
                 "NoEarlyExpiry",
                 plan(SOUND).withFaults(15, 15, 0).withLate(MANY_LATE).withSettings(NO_GRACE));
     }
@@ -118,7 +118,7 @@ class PlantedFaultsClusterTest {
         assertThat(report.violations()).extracting(Violation::promise).contains("AckedMeansDurable");
         String promises =
                 report.violations().stream().map(Violation::promise).distinct().collect(Collectors.joining(", "));
-        found("entries are acknowledged before they are forced to the disk", promises, beganNanos);
+        found("entries are acknowledged before their fsync", promises, beganNanos);
     }
 
     /** Without the voting fence, a node with a corrupted log helps to elect a leader that lacks acknowledged writes. */
