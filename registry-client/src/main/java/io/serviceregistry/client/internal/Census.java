@@ -14,7 +14,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what a client has open, by state. Those that have ended, and are about to be forgotten, are left out. */
+/** Counts a client's open registrations, watches and views by state. Closed ones that have not been removed yet are excluded. */
 final class Census {
 
     private Census() {}

@@ -60,9 +60,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's threads, channels and parts, wired together: the only class that knows them all.
+ * Creates, wires and owns the threads, channels and components of one registry client.
  *
- * <p>Thread-safe. All threads are daemons: a client that is never closed does not keep a process alive.
+ * <p>Thread-safe. All threads are daemons, so a client that is never closed does not keep the JVM alive.
  */
 public final class ClientRuntime implements AutoCloseable {
 
@@ -94,9 +94,9 @@ public final class ClientRuntime implements AutoCloseable {
 
     public ClientRuntime(ClientConfig config, @Nullable BearerToken token) {
         this.config = config;
-        // First: roots that cannot be read leave no thread behind.
+        // Read the TLS files first, so that a failure leaks no thread.
         TlsContexts tls = config.tls() == null ? null : new TlsContexts(config.tls());
-        // Not shared between threads safely unless it is the one of the thread that asks.
+        // ThreadLocalRandom must not be shared between threads, so look it up on each use.
         RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
         callbacks = Executors.newCachedThreadPool(daemons(config.name() + "-callback-"));
         listeners = Executors.newSingleThreadExecutor(daemons(config.name() + "-listener-"));
@@ -121,7 +121,7 @@ public final class ClientRuntime implements AutoCloseable {
             selector.tell(new MemberDiscovery(
                     config.addresses(), selector, new GrpcMemberSource(calls, channels, callbacks), scheduler, random));
         }
-        // A thread of their own: a large snapshot must not hold up renewals.
+        // Watches get their own thread, so that a large snapshot does not delay lease renewals.
         watcher = new DaemonScheduler(config.name() + "-watcher");
         watchStreams = new CountedWatchStreams(new SharedWatchStreams(new GrpcWatchStreams(channels, watcher)));
         watchEnvironment = new KeptWatch.Environment(
@@ -133,7 +133,7 @@ public final class ClientRuntime implements AutoCloseable {
                 watches::remove,
                 channels::credentialChanges);
         viewEnvironment = new KeptView.Environment(watcher, watchEnvironment, news, InstantSource.system());
-        // Nor must a disk that hangs. The thread begins with its first task.
+        // TLS reloads get their own thread too, in case the disk hangs. It starts with its first task.
         rootsReader = new DaemonScheduler(config.name() + "-roots");
         if (tls != null && tls.mayChange()) {
             keepReloading(tls);
@@ -149,27 +149,26 @@ public final class ClientRuntime implements AutoCloseable {
         });
     }
 
-    /** The calls of this client. */
+    /** Returns the client for unary RPCs. */
     public RegistryCalls calls() {
         return calls;
     }
 
-    /** How it was made. */
     public ClientConfig config() {
         return config;
     }
 
-    /** The client's part of its request ids. */
+    /** Returns the client id that is part of each request id. */
     public String clientId() {
         return requestIds.clientId();
     }
 
-    /** The leader's address, as far as known. */
+    /** Returns the leader's address, if known. */
     public Optional<String> leader() {
         return selector.leader();
     }
 
-    /** What it has done so far, and what it holds now. */
+    /** Returns the client's cumulative counters and its open registrations, watches and views. */
     public ClientStats stats() {
         LeaseCounts leases = registrationEnvironment.keeper().counts();
         return new ClientStats(
@@ -181,24 +180,23 @@ public final class ClientRuntime implements AutoCloseable {
                 watchStreams.counts());
     }
 
-    /** Tells an observer of every call that ends from now on. */
+    /** Adds an observer that is notified of every completed call. */
     public void observe(CallObserver observer) {
         caller.observe(observer);
     }
 
-    /** Tells an observer nothing more. */
     public void forget(CallObserver observer) {
         caller.forget(observer);
     }
 
-    /** Throws when the client is closed. */
+    /** Throws IllegalStateException if the client is closed. */
     public void requireOpen() {
         if (closed.get()) {
             throw new IllegalStateException("client " + config.name() + ": closed (expected: open)");
         }
     }
 
-    /** Begins to keep an instance registered. */
+    /** Registers an instance in the background and keeps renewing its lease. */
     public KeptRegistration keep(InstanceSpec spec, RegistrationOptions options) {
         requireOpen();
         KeptRegistration registration = new KeptRegistration(spec, options, registrationEnvironment);
@@ -211,7 +209,7 @@ public final class ClientRuntime implements AutoCloseable {
         return registration;
     }
 
-    /** Begins a watch. */
+    /** Starts a watch. */
     public KeptWatch watch(WatchQuery query, WatchListener listener) {
         requireOpen();
         KeptWatch watch = new KeptWatch(query, new WatchNews(listener, news), watchEnvironment);
@@ -220,7 +218,7 @@ public final class ClientRuntime implements AutoCloseable {
         return watch;
     }
 
-    /** Begins a view of a service. */
+    /** Starts a live view of a service. */
     public KeptView view(ViewQuery query) {
         requireOpen();
         KeptView view = new KeptView(query, viewEnvironment);
@@ -228,24 +226,24 @@ public final class ClientRuntime implements AutoCloseable {
         return view.start();
     }
 
-    /** Ends a view; completes once it has ended, and what it knew is saved. */
+    /** Closes a view. The future completes once the view is closed and its cache file, if any, is written. */
     public CompletableFuture<Void> end(KeptView view) {
         views.remove(view);
         return view.close();
     }
 
-    /** Fetches a backup. Blocks. */
+    /** Downloads a backup to a file. Blocks. */
     public BackupSummary backup(Path file, ReadOptions read, BackupProgress progress) throws IOException {
         requireOpen();
         return new BackupFetch(channels, selector, scheduler::nowNanos).into(file, RequestMapper.read(read), progress);
     }
 
-    /** Completes futures that applications wait for. */
+    /** Returns the executor that completes the futures given to the application. */
     public Executor completions() {
         return callbacks;
     }
 
-    /** Ends registrations, then calls, then connections, within the configured time and about four seconds. */
+    /** Closes registrations, then calls, then connections. Takes at most the close timeout plus about four seconds. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -271,7 +269,7 @@ public final class ClientRuntime implements AutoCloseable {
         callbacks.shutdown();
     }
 
-    /** Waits for the future or the timeout, whichever comes first; says whether it was the future. */
+    /** Waits for the future up to the timeout. Returns true if it completed, normally or exceptionally. */
     public static boolean await(CompletableFuture<?> future, Duration timeout) {
         try {
             future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);

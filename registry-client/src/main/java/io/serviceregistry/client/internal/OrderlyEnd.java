@@ -13,18 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deregisters what is still registered when the JVM ends in good order: on SIGTERM, after {@code System.exit}, or when its last thread
- * has returned. A JVM that is killed or crashes runs no hooks, and its leases lapse.
+ * JVM shutdown hook that deregisters a client's remaining instances on SIGTERM, {@code System.exit} or the exit of the last thread. A JVM
+ * that is killed or crashes runs no hooks, and its leases expire instead.
  *
- * <p>The JVM runs all hooks at once, those of the application among them, and ends when the last is done. So the application has the
- * first say: an instance that it closes is closed once, and one that it reports as DRAINING only now is left to it, since it is about to
- * finish its calls and to close. All others leave before their servers do, and nobody calls a port that is closed.
+ * <p>The JVM runs all hooks concurrently and exits after the last one, so this hook first gives the application's hooks a grace period. A
+ * registration that the application closes is deregistered only once. An instance that it sets to DRAINING in that period is left to the
+ * application, which will close it after finishing its requests. All other instances are deregistered before their servers stop, so that no
+ * caller is sent to a closed port.
  *
- * <p>Nothing else of the client ends here: other hooks may still use it.
+ * <p>The rest of the client stays open, because other hooks may still use it.
  */
 final class OrderlyEnd {
 
-    /** Long enough for a hook to say what it is about on a busy machine; each end of a program may take so much longer. */
+    /** Time for the application's shutdown hooks to close or drain an instance on a busy machine. Can delay each JVM exit by as much. */
     static final Duration FIRST_SAY = Duration.ofMillis(500);
 
     private static final Logger log = LoggerFactory.getLogger(OrderlyEnd.class);
@@ -36,9 +37,10 @@ final class OrderlyEnd {
     private @Nullable Thread hook;
 
     /**
-     * For all of a client's registrations, as they are at the end.
+     * Creates a hook that is not installed yet.
      *
-     * @param await waits for a future, and so long at most
+     * @param registrations the client's live collection of registrations, read at shutdown
+     * @param await waits for a future up to a timeout, and returns true if it completed
      */
     OrderlyEnd(
             String clientName,
@@ -51,7 +53,7 @@ final class OrderlyEnd {
         this.await = await;
     }
 
-    /** There is something to deregister from now on. */
+    /** Installs the shutdown hook, unless it is already installed. */
     synchronized void expect() {
         if (hook == null) {
             hook = new Thread(this::leave, clientName + "-end");
@@ -63,18 +65,18 @@ final class OrderlyEnd {
         }
     }
 
-    /** The client is closed: the JVM need not remember it. */
+    /** Removes the shutdown hook. Called when the client is closed. */
     synchronized void forget() {
         if (hook != null) {
             try {
                 Runtime.getRuntime().removeShutdownHook(hook);
             } catch (IllegalStateException e) {
-                log.debug("Closed while the JVM ends"); // the hook runs, and finds nothing to do
+                log.debug("Closed while the JVM ends"); // the hook still runs, but has nothing to deregister
             }
         }
     }
 
-    /** What the hook does. Blocks, for little longer than closing may take. */
+    /** The body of the shutdown hook. Blocks for at most slightly longer than the close timeout. */
     void leave() {
         List<KeptRegistration> open = registrations.stream()
                 .filter(each -> each.options().deregisterOnExit())

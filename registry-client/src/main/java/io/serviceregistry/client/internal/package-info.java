@@ -1,4 +1,4 @@
-/** What a client is made of. Nothing in here or below is for applications; it may change with every release. */
+/** The implementation of the client. This package and its subpackages are not public API and may change in any release. */
 @NullMarked
 package io.serviceregistry.client.internal;
 

@@ -25,9 +25,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The node that gives a backup is killed in the middle of it. There are three, and each test takes one. */
+/** Kills a node while it streams a backup. The tests share a three-node cluster, and each kills one node. */
 class BackupClusterTest {
-    /** Of 7 KiB each: far more than is on its way when the first part has come. */
+    /** Number of 7 KiB instances. The backup must be much larger than the data in flight when its first chunk arrives. */
     private static final int INSTANCES = 1_500;
 
     private static final int AT_ONCE = 50;

@@ -13,17 +13,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Makes a call every twenty milliseconds, over one channel, without a retry, and remembers how each went. */
+/** Makes a call on one channel every 20 ms, without retries, and records each result. */
 final class CallProbe implements AutoCloseable {
     private static final long PERIOD_MILLIS = 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(4); // with a server that is silent
+    private static final Duration PATIENCE = Duration.ofSeconds(4); // in case a server is unresponsive
 
     /**
-     * A call.
+     * The result of one call.
      *
-     * @param startNanos when it began
-     * @param answeredBy who answered; empty when nobody did
-     * @param failure how it failed, or empty
+     * @param answeredBy the name of the server that responded, or empty if the call failed
+     * @param failure the gRPC status of the failure, or empty if the call succeeded
      */
     record Call(long startNanos, String answeredBy, String failure) {}
 
@@ -35,22 +34,22 @@ final class CallProbe implements AutoCloseable {
 
     CallProbe(ManagedChannel channel) {
         this.channel = channel;
-        // Not one after the other: a call that hangs is not to hide what becomes of the next.
+        // Run calls concurrently, so that a hung call does not delay the next one.
         var unused =
                 timer.scheduleAtFixedRate(() -> callers.execute(this::call), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** The calls that began at this time or later, and have ended. */
+    /** Returns the completed calls that started at or after the given time. */
     List<Call> since(long nanos) {
         return calls.stream().filter(call -> call.startNanos() - nanos >= 0).toList();
     }
 
-    /** Those of them that failed. */
+    /** Returns the failed calls that started at or after the given time. */
     List<Call> failuresSince(long nanos) {
         return since(nanos).stream().filter(call -> !call.failure().isEmpty()).toList();
     }
 
-    /** True when so much time has passed since then, there were calls in the last of it, and every one of them was answered. */
+    /** Returns true if the last {@code time} lies after {@code since}, had at least one call, and all its calls succeeded. */
     boolean isWell(Duration time, long since) {
         long from = System.nanoTime() - time.toNanos();
         return from - since >= 0

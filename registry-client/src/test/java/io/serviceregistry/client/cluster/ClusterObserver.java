@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Looks at a cluster from outside, at each node on its own. */
+/** Inspects a cluster from outside, with a separate client for each node. */
 final class ClusterObserver implements AutoCloseable {
-    /** Nodes and test share the machine's cores: more than any wait should take, less than a build's patience. */
+    /** Timeout for waits in cluster tests. Generous because nodes and tests share the CPU, but below the build's timeout. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final NodeProcesses nodes;
@@ -34,18 +34,17 @@ final class ClusterObserver implements AutoCloseable {
                     id,
                     RegistryClient.builder()
                             .addresses(nodes.address(id))
-                            .learnMembers(false) // another node's answer would be taken for this one's
+                            .learnMembers(false) // or another node might respond instead of this one
                             .name("observe-" + id)
                             .build());
         }
     }
 
-    /** The ids of the nodes. */
     List<String> ids() {
         return nodes.ids();
     }
 
-    /** What a node says of itself; empty when it does not answer. */
+    /** Returns the status of a node, or empty if it does not respond. */
     Optional<NodeStatus> status(String id) {
         try {
             return Optional.of(client(id).status());
@@ -54,7 +53,7 @@ final class ClusterObserver implements AutoCloseable {
         }
     }
 
-    /** Waits until every node serves. */
+    /** Waits until every node is ready. */
     void awaitReady() {
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(nodes.ids())
@@ -63,7 +62,7 @@ final class ClusterObserver implements AutoCloseable {
                         .isEmpty());
     }
 
-    /** Hands leadership over until this node leads: on a busy machine the first try may take longer than it may. */
+    /** Transfers leadership until the given node leads. On a busy machine the first attempt may time out. */
     void awaitLeader(RegistryClient client, String id) {
         await().atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(RegistryException.class)
@@ -73,7 +72,7 @@ final class ClusterObserver implements AutoCloseable {
                 });
     }
 
-    /** What each node says of itself, once all answer from the same log index. */
+    /** Returns the status of every node, and fails unless all respond at the same log index. */
     List<NodeStatus> statusesAtOneIndex() {
         List<NodeStatus> statuses = new ArrayList<>();
         for (String id : nodes.ids()) {
@@ -92,7 +91,7 @@ final class ClusterObserver implements AutoCloseable {
         return statuses;
     }
 
-    /** Fails when a node was ever taken for wrong since it started, or was not found right by the cluster lately. */
+    /** Fails if a node has logged a state divergence, or has not passed the latest consistency check. */
     void assertNoFalseAlarm() {
         for (String id : nodes.ids()) {
             if (nodes.log(id).contains("state differs")) {
@@ -113,7 +112,7 @@ final class ClusterObserver implements AutoCloseable {
         }
     }
 
-    /** The leader that a majority of the nodes names, if all that answer agree. */
+    /** Returns the leader, if a majority of the nodes respond and all of those report the same leader. */
     Optional<String> leader() {
         List<String> named = nodes.ids().stream()
                 .flatMap(id -> status(id).stream())
@@ -124,14 +123,14 @@ final class ClusterObserver implements AutoCloseable {
         return agreed && !named.get(0).isEmpty() ? Optional.of(named.get(0)) : Optional.empty();
     }
 
-    /** All instances of a service as one node has them, lapsed ones included. */
+    /** Returns all instances of a service, including expired ones, with a local read on one node. */
     ServiceInstances local(String id, String service) {
         return client(id)
                 .discover(
                         ServiceQuery.of(service).withFilter(InstanceFilter.ALL).withRead(ReadOptions.local()));
     }
 
-    /** All instances of a service, linearizably, asked of one node. */
+    /** Returns all instances of a service, with a linearizable read on one node. */
     List<Instance> instances(String id, String service) {
         return client(id)
                 .discover(ServiceQuery.of(service).withFilter(InstanceFilter.ALL))

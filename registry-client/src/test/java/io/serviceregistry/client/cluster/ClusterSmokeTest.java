@@ -49,8 +49,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The registry's main job, end to end, on three node processes. Each test uses its own service names. The
- * protocol tests are inherited, because a second test class could run in another fork and start a second cluster.
+ * End-to-end test of the registry's main features on three node processes. Each test uses its own service names. The protocol tests are
+ * inherited, because a second test class could run in another fork and start a second cluster.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterSmokeTest implements ProtocolScenarios {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a process sees that calls a service through the registry, when an instance of it has gone without a word. */
+/** Tests calls to a service that is resolved through the registry, after one of its instances dies without deregistering. */
 class DeadEndpointClusterTest {
     private static final String SERVICE = "deserted";
     private static final Duration LEASE = Duration.ofSeconds(2);
@@ -81,16 +81,16 @@ class DeadEndpointClusterTest {
             await().atMost(PATIENCE)
                     .until(() -> answering(probe, Duration.ofMillis(500)).equals(Set.of("one", "two", "three")));
 
-            // A process that ends: its connections break, so that it is passed by while the registry still names it.
+            // Process exit: its connections break, so gRPC skips the instance while it is still registered.
             long killed = System.nanoTime();
             two.close();
             await().atMost(PATIENCE).until(() -> probe.isWell(A_WHILE, killed));
             assertThat(view.current().healthy()).hasSize(3);
 
-            // A machine that is gone: nothing breaks, and only its silence tells.
+            // Host failure: connections hang instead of breaking, so only lease expiry reveals it.
             long cut = System.nanoTime();
             toThree.cut();
-            third.close(); // and its lease is not renewed
+            third.close(); // stops renewing its lease
             await().atMost(PATIENCE).until(() -> view.current().healthy().size() == 2);
             long noticed = System.nanoTime();
             await().atMost(PATIENCE).until(() -> probe.isWell(A_WHILE, noticed));

@@ -26,7 +26,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The outcomes that docs/runbooks.md has for a slow or failing disk, on real nodes, by faults in their system calls. */
+/**
+ * Tests the behavior that docs/runbooks.md describes for a slow or failing disk, by injecting faults into the system calls of real nodes.
+ */
 class DiskFaultClusterTest {
     private static final int DISK_FAILED = 72;
     private static final String RENAMES = "?rename,?renameat,?renameat2";
@@ -42,12 +44,14 @@ class DiskFaultClusterTest {
         client = cluster.client();
     }
 
-    @BeforeEach // Surefire does not report the tests of a class that is aborted as a whole
+    @BeforeEach // per test, because Surefire does not report the tests of an aborted class
     void traceIfThatIsAllowed() {
         Strace.missing().ifPresent(reason -> abort("strace cannot trace processes: " + reason));
     }
 
-    /** That a short lease outlives such a disk is a matter of time: {@code ProposerTest} shows it on a manual clock. */
+    /**
+     * Uses long leases. Whether short leases survive a slow disk depends on timing, so {@code ProposerTest} covers it with a manual clock.
+     */
     @Test
     void leadershipLeavesADiskWhoseFsyncTakesSeconds(@Shared ThreeNodes cluster) {
         try (RegistryClient holder = cluster.patientClient()) {
@@ -65,7 +69,7 @@ class DiskFaultClusterTest {
                 assertThat(observer.status(sick))
                         .hasValueSatisfying(
                                 status -> assertThat(status.diskSlow()).isPositive());
-                // As a follower it holds up nobody.
+                // As a follower, the slow node does not delay writes.
                 IntStream.range(0, 20).forEach(i -> holder.register(lasting("beside", i)));
                 assertAllAreRenewed(holder, leases);
                 assertThat(nodes.log(sick)).contains("The disk is slow").contains("transferring leadership to");
@@ -90,7 +94,7 @@ class DiskFaultClusterTest {
                 .containsOnly(RenewalStatus.RENEWED);
     }
 
-    /** Ten seconds after it was slow for the last time. */
+    /** A disk is reported as healthy ten seconds after its last slow fsync. */
     @Test
     @LongForm
     void aDiskThatIsNotSlowAnyMoreIsWellAgain() {
@@ -124,13 +128,13 @@ class DiskFaultClusterTest {
         endsBy(sick, RENAMES, "raft-meta", "-P", votes, "-e", "inject=" + RENAMES + ":error=EIO");
     }
 
-    /** Otherwise a loss of power could forget a vote that was given: the rename is not on the disk by itself. */
+    /** The rename of the vote file is not durable until its directory is fsynced, so a power loss could otherwise undo a granted vote. */
     @Test
     void theDirectoryOfAVoteIsForcedBeforeTheVoteIsGiven() {
         String voter = follower();
         String current = raftFiles(voter).toString();
 
-        // The next call of the thread that renames, which is the one that answers.
+        // Check the next system call of the renaming thread, which also sends the vote response.
         try (Strace seen = Strace.record(nodes.process(voter).pid(), "-e", "trace=fsync,sendmsg,writev," + RENAMES)) {
             handOverPast(voter);
             await().atMost(PATIENCE).untilAsserted(() -> {
@@ -172,14 +176,14 @@ class DiskFaultClusterTest {
                             .contains("exit code " + DISK_FAILED));
             assertThat(fault.calls()).as(calls).isNotEmpty();
         }
-        // Only now: who traces a process keeps its end from being seen while it holds up a call.
+        // Wait only after strace has detached: while it delays a system call, the process's exit is not visible.
         assertThat(nodes.awaitExit(sick, PATIENCE)).as(calls).isEqualTo(DISK_FAILED);
-        register(); // the others go on
+        register(); // the other nodes still accept writes
         nodes.start(sick);
         observer.awaitReady();
     }
 
-    /** Where a node keeps its log, term and vote. */
+    /** Returns the directory with a node's log, term and vote. */
     private Path raftFiles(String id) {
         try (Stream<Path> groups = Files.list(nodes.dataDirectory(id).resolve("raft"))) {
             return groups.findFirst().orElseThrow().resolve("current");
@@ -195,7 +199,7 @@ class DiskFaultClusterTest {
         return all;
     }
 
-    /** An election in which a node has nothing but a vote. */
+    /** Causes an election in which the given node only votes, and is neither the old nor the new leader. */
     private void handOverPast(String voter) {
         String from = leader();
         String to = nodes.ids().stream()

@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** The life of a lease as its holder and everybody else sees it, on three real nodes. */
+/** Tests lease expiry, recovery and fencing on three real nodes, as seen by the lease holder and by other clients. */
 class LeaseLifeClusterTest {
     private static final Duration TTL = Duration.ofSeconds(2);
 
@@ -52,7 +52,7 @@ class LeaseLifeClusterTest {
 
     @Test
     void aSilentInstanceLapsesAndIsRemovedAtTheSameRevisionOnEveryNode() {
-        // Two, so that the one can be looked at for as long as that takes.
+        // Two instances: one is removed, and the other stays expired so that it can be inspected at any time.
         LeasePolicy lease = LeasePolicy.ofTtl(Duration.ofSeconds(1));
         client.register(InstanceSpec.of(InstanceKey.of("removed", "s2"))
                 .withLease(lease.withRemoveAfter(Duration.ofSeconds(1))));
@@ -103,7 +103,7 @@ class LeaseLifeClusterTest {
             assertThat(holder.renew(List.of(lease.leaseId())).outcomes())
                     .containsEntry(lease.leaseId(), RenewalStatus.RECOVERED);
 
-            // As the renewal left it: by the time of a read it may have lapsed again.
+            // Check the watch event, because the lease may expire again before a read.
             await().atMost(PATIENCE).untilAsserted(() -> assertThat(events).hasSizeGreaterThan(2));
             Instance revived = events.get(2).after().orElseThrow();
             assertThat(revived.status()).isEqualTo(EffectiveStatus.UP);
@@ -115,7 +115,7 @@ class LeaseLifeClusterTest {
 
     @Test
     void aProcessWhoseInstanceIsTakenOverIsFencedForGood() {
-        // The second holder must not lapse on a machine that is busy; the first may, and is to ask soon.
+        // The second lease must not expire on a busy machine. The first may, and is short so that it is renewed soon.
         InstanceSpec spec = InstanceSpec.of(InstanceKey.of("fenced", "f1")).withLease(LeasePolicy.DEFAULT);
         LeasePolicy renewedOften = LeasePolicy.ofTtl(TTL).withoutRemoval();
         try (RegistryClient other =

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a process that embeds the client lives through without a restart, while it is registered, has a view of a service, and
- * calls that service. It reaches the nodes over links that can be cut; others reach them directly.
+ * Tests that a client with a registration, a view and ongoing calls to a service survives registry failures without a restart. The client
+ * reaches the nodes through proxies that can be partitioned. Other clients connect directly.
  */
 @LongForm
 class LivingThroughClusterTest {
@@ -166,14 +166,14 @@ class LivingThroughClusterTest {
         }
     }
 
-    /** The start of a process may take longer than a call. */
+    /** Waits for all nodes, because starting a node can take longer than a call's deadline. */
     private void awaitAllReady() {
         try (ClusterObserver observer = new ClusterObserver(nodes)) {
             observer.awaitReady();
         }
     }
 
-    /** Somebody comes and somebody goes, by way of the nodes that are there. */
+    /** Registers a new instance and deregisters the previous one, through the running nodes. */
     private void changeWhatThereIs() {
         changes++;
         outside.register(payment("passing-" + changes, "http://127.0.0.1:1")
@@ -184,7 +184,7 @@ class LivingThroughClusterTest {
         }
     }
 
-    /** The registry has the registration, and the view has what the registry has. */
+    /** Waits until the client's instance is registered and its view matches the registry. */
     private void assertThatAllIsWell() {
         await().atMost(PATIENCE).untilAsserted(() -> {
             assertThat(registration.state()).isInstanceOf(RegistrationState.Registered.class);
@@ -219,7 +219,7 @@ class LivingThroughClusterTest {
         }
     }
 
-    /** Lets time pass for the processes under test: the one thing here that can only be waited for. */
+    /** Waits for real time to pass, because the clocks of the node processes cannot be advanced. */
     private static void elapse(Duration time) {
         long endNanos = System.nanoTime() + time.toNanos();
         await().pollInterval(Duration.ofMillis(100))

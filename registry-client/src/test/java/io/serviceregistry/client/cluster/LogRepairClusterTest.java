@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node process with a damaged log restores it from the leader, and loses no acknowledged write meanwhile. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LogRepairClusterTest {
-    /** Several election timeouts. */
+    /** A period that spans several election timeouts. */
     private static final Duration ELECTIONS = Duration.ofSeconds(3);
 
     @TempDir
@@ -71,7 +71,7 @@ class LogRepairClusterTest {
         nodes.kill("n2");
         nodes.kill("n1");
         Path segment = lastSegment("n2");
-        // Zeros from the middle of the entry on: the file alone looks like a torn write.
+        // Zero the file from the middle of the entry, so that it is indistinguishable from a torn write.
         byte[] bytes = Files.readAllBytes(segment);
         Arrays.fill(bytes, positionOf(onlyOnTwoDisks, segment), bytes.length, (byte) 0);
         Files.write(segment, bytes);
@@ -132,7 +132,7 @@ class LogRepairClusterTest {
         assertThat(nodes.log(follower)).contains("The Raft storage is damaged", "Repaired the Raft log");
     }
 
-    /** Returns the id of the new instance. Its entry spans several sectors. */
+    /** Registers an instance whose log entry spans several disk sectors, and returns its id. */
     private String register() {
         String id = "written-" + registered++;
         client.register(InstanceSpec.of(InstanceKey.of("written", id))

@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills a registry and its log, and remembers what was acknowledged: it must all be there in the end. Beside it a few
- * leases are kept, none of which may lapse. Used by one thread.
+ * Generates writes that fill the registry and its log, and records the acknowledged ones to verify that none is lost. Also renews a few
+ * leases, none of which may expire. Not thread-safe.
  */
 final class LoggedLoad implements AutoCloseable {
     private static final String PAGE = "x".repeat(8_000);
@@ -35,7 +35,7 @@ final class LoggedLoad implements AutoCloseable {
     private static final Duration TTL = Duration.ofSeconds(30);
 
     private final RegistryClient client;
-    /** Lease by instance, for each service; an instance whose last registration was not answered is in none. */
+    /** Lease id by service and instance id. An instance is absent if its last registration was not acknowledged. */
     private final Map<String, Map<String, Long>> acknowledged = new TreeMap<>();
 
     private List<Registration> kept = List.of();
@@ -47,7 +47,7 @@ final class LoggedLoad implements AutoCloseable {
         this.client = client;
     }
 
-    /** Begins to keep leases. */
+    /** Registers the instances whose leases are renewed throughout the test. */
     void start() {
         kept = IntStream.range(0, 10)
                 .mapToObj(i -> client.keepRegistered(InstanceSpec.of(InstanceKey.of("kept", "k" + i))
@@ -58,7 +58,7 @@ final class LoggedLoad implements AutoCloseable {
                 registration.awaitRegistered(PATIENCE).leaseId()));
     }
 
-    /** A state of so many instances, so large that writing and sending it takes a while. */
+    /** Registers the given number of large instances, so that writing and sending a snapshot takes noticeable time. */
     void fill(int instances) {
         for (int i = 0; i < SERVICES; i++) {
             register("state-%02d".formatted(i), instances / SERVICES, PAGE);
@@ -66,8 +66,8 @@ final class LoggedLoad implements AutoCloseable {
     }
 
     /**
-     * Registers the same few hundred instances anew: more than one file of the log, in more entries than are kept for its
-     * size, and again enough for a snapshot that covers them.
+     * Re-registers a few hundred instances. Writes more than one log segment, then more entries than the log retains, then enough to
+     * trigger a snapshot that covers them.
      */
     void burst() {
         register("burst", 300, PAGE);
@@ -90,7 +90,7 @@ final class LoggedLoad implements AutoCloseable {
         writer.start();
     }
 
-    /** Lets the writer come to its end. */
+    /** Stops the background writer and waits for it. */
     void pause() {
         goesOn = false;
         try {
@@ -117,7 +117,7 @@ final class LoggedLoad implements AutoCloseable {
         }
     }
 
-    /** Empty when the call was not answered: it may have been applied or not. */
+    /** Returns the granted lease, or empty if the call failed and may or may not have been applied. */
     private static Optional<GrantedLease> answered(@Nullable GrantedLease lease, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause != null && !(cause instanceof RegistryException)) {
@@ -130,7 +130,7 @@ final class LoggedLoad implements AutoCloseable {
         return "i%05d".formatted(number);
     }
 
-    /** {@code AckedMeansDurable} and {@code NoEarlyExpiry}. */
+    /** Asserts that no acknowledged write is lost ({@code AckedMeansDurable}) and no renewed lease has expired ({@code NoEarlyExpiry}). */
     void assertNothingLost() {
         acknowledged.forEach((service, leases) -> {
             Map<String, Long> found = new TreeMap<>();

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster loses its data and starts again with the same id and addresses. It then reaches the same revision with other instances.
- * Callers come back with what they remember of the first cluster.
+ * A cluster loses its data, restarts with the same id and addresses, and reaches the same revision with different instances. Clients then
+ * reconnect with lease ids, revisions and tokens from the old cluster.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LostDataClusterTest {

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The outcome that docs/runbooks.md has for a disk that is full. */
+/** Tests the behavior that docs/runbooks.md describes for a full disk. */
 @LongForm
 class LostDiskClusterTest {
     private static final int DISK_FAILED = 72;
 
-    /** Room for the log as it is preallocated, and some more. */
+    /** Size of the test disk: the preallocated log plus some headroom. */
     private static final int DISK_MEGABYTES = 48;
 
     @TempDir
@@ -65,7 +65,7 @@ class LostDiskClusterTest {
     @Test
     void aFullDiskEndsANodeAndTheOthersGoOn() {
         assumeThat(disk).as("root may mount").isPresent();
-        String leads = "n2"; // the worst of the three to lose
+        String leads = "n2"; // the leader is the worst node to lose
         observer.awaitLeader(client, leads);
 
         disk.orElseThrow().fill();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A lease whose holder keeps renewing never lapses, whatever happens to the servers: {@code NoEarlyExpiry}. */
+/** Tests that a lease never expires while its client keeps renewing it, even if nodes fail ({@code NoEarlyExpiry}). */
 @LongForm
 class OutageClusterTest {
     private static final int INSTANCES = 1_000;
@@ -70,7 +70,7 @@ class OutageClusterTest {
                     .until(observer::leader, found -> found.isPresent())
                     .orElseThrow();
             nodes.kill(leader);
-            // Dead for longer than the TTL: renewals must go on through the others meanwhile.
+            // Keep the node down for longer than the TTL, so that renewals must go through the other nodes.
             elapse(TTL.plusSeconds(2));
             nodes.start(leader);
             await().atMost(PATIENCE)
@@ -78,7 +78,7 @@ class OutageClusterTest {
                             .hasValueSatisfying(
                                     status -> assertThat(status.ready()).isTrue()));
         }
-        // The grace of the last leader is over: a lease that is no longer renewed lapses within a TTL.
+        // Wait out the new leader's grace period plus one TTL, after which an unrenewed lease would have expired.
         elapse(TTL.multipliedBy(2));
         assertNothingWasLost(granted, registrations);
     }
@@ -100,7 +100,7 @@ class OutageClusterTest {
                         .allSatisfy(id -> assertThat(observer.status(id))
                                 .hasValueSatisfying(
                                         status -> assertThat(status.ready()).isTrue())));
-        // Long enough for every lease to lapse that has not been renewed since.
+        // Long enough for any lease that was not renewed after the restart to expire.
         elapse(TTL.multipliedBy(3));
         assertNothingWasLost(granted, registrations);
         InstanceKey late = InstanceKey.of("orders", "late");
@@ -165,7 +165,7 @@ class OutageClusterTest {
         await().atMost(PATIENCE).untilAsserted(observer::assertNoFalseAlarm);
     }
 
-    /** Lets time pass for the processes under test: the one thing here that can only be waited for. */
+    /** Waits for real time to pass, because the clocks of the node processes cannot be advanced. */
     private static void elapse(Duration time) {
         long endNanos = System.nanoTime() + time.toNanos();
         await().pollInterval(Duration.ofMillis(100))

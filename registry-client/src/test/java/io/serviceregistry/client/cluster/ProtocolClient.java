@@ -45,7 +45,7 @@ record ProtocolClient(String httpAddress, int dnsPort) {
     }
 
     /** Returns the records of a type in zone file notation. Throws if the name does not exist. */
-    @SuppressWarnings("BanJNDI") // reads DNS records from the test's own node, and no objects
+    @SuppressWarnings("BanJNDI") // only reads DNS records from the test's own node
     List<String> resolve(String name, String type) throws NamingException {
         Properties environment = new Properties();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The part of {@link ClusterSmokeTest} that passes once through each protocol other than gRPC. If a protocol can write,
- * its test writes on one node and reads on another.
+ * The part of {@link ClusterSmokeTest} that exercises each protocol other than gRPC once. If a protocol supports writes, its test writes on
+ * one node and reads on another.
  */
 interface ProtocolScenarios {
     RegistryClient client();

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A TCP link that can be cut as a network is: nothing arrives any more, and nobody is told. What was sent meanwhile arrives when
- * the link is whole again, as it does by TCP.
+ * A TCP proxy that simulates a network partition: it stops forwarding without closing connections. Data sent meanwhile is delivered after
+ * the partition heals, as with TCP retransmission.
  */
 final class ProxiedLink implements AutoCloseable {
     private final ServerSocket door;
@@ -20,7 +20,7 @@ final class ProxiedLink implements AutoCloseable {
     private volatile InetSocketAddress target;
     private boolean cut; // guarded by this
 
-    /** Listens at an address, and passes on what comes. */
+    /** Starts listening at {@code at} and forwarding to {@code target}. */
     ProxiedLink(InetSocketAddress at, InetSocketAddress target) {
         this.target = target;
         try {
@@ -33,23 +33,22 @@ final class ProxiedLink implements AutoCloseable {
         spawn(this::accept);
     }
 
-    /** Where it listens. */
     InetSocketAddress address() {
         return (InetSocketAddress) door.getLocalSocketAddress();
     }
 
-    /** Nothing passes until {@link #heal}. */
+    /** Stops forwarding until {@link #heal} is called. */
     synchronized void cut() {
         cut = true;
     }
 
-    /** All passes again. */
+    /** Resumes forwarding. */
     synchronized void heal() {
         cut = false;
         notifyAll();
     }
 
-    /** Leads to another place from now on; what is connected is broken off. */
+    /** Forwards new connections to a different address, and closes the existing ones. */
     void retarget(InetSocketAddress next) {
         target = next;
         breakOff();
@@ -78,7 +77,7 @@ final class ProxiedLink implements AutoCloseable {
                 sockets.add(near);
                 spawn(() -> connect(near));
             } catch (IOException e) {
-                return; // closed
+                return; // the server socket was closed
             }
         }
     }
@@ -105,7 +104,7 @@ final class ProxiedLink implements AutoCloseable {
                 out.write(buffer, 0, read);
             }
         } catch (IOException e) {
-            // One side is gone: the end of the streams is all that the other is told.
+            // One side disconnected. The other side sees only the end of its stream.
         } finally {
             awaitHealth();
             quietly(from);
@@ -130,7 +129,7 @@ final class ProxiedLink implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // as good as closed
+            // the socket is unusable either way
         }
     }
 

@@ -15,24 +15,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The log and the snapshots of one node as an onlooker sees them, while the node runs or not. */
+/** Inspects the Raft log and snapshot files of one node, which may be running. */
 final class RaftFiles {
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+).*");
 
     private final Path raft;
 
-    /** Of the node with that data directory. */
     RaftFiles(Path dataDirectory) {
         raft = dataDirectory.resolve("raft");
     }
 
-    /** The directory of the Raft group. */
+    /** Returns the directory of the Raft group. */
     Path group() {
         return list(raft, "").stream().filter(Files::isDirectory).findFirst().orElse(raft.resolve("none"));
     }
 
-    /** Finished snapshots, the newest first. */
+    /** Returns the complete snapshots, newest first. */
     List<Path> snapshots() {
         return list(group().resolve("sm"), "snapshot.").stream()
                 .filter(file -> SNAPSHOT.matcher(name(file)).matches())
@@ -40,23 +39,23 @@ final class RaftFiles {
                 .toList();
     }
 
-    /** The index of the newest snapshot; -1 without one. */
+    /** Returns the log index of the newest snapshot, or -1 if there is none. */
     long newestSnapshot() {
         return snapshots().stream().findFirst().map(RaftFiles::snapshotIndex).orElse(-1L);
     }
 
-    /** True while the node writes a snapshot. */
+    /** Returns true while the node is writing a snapshot. */
     boolean isWriting() {
         return list(group().resolve("sm"), "").stream()
                 .anyMatch(file -> name(file).endsWith(".unfinished"));
     }
 
-    /** True while another node's snapshot arrives. */
+    /** Returns true while the node is receiving a snapshot from another node. */
     boolean isReceiving() {
         return !list(group().resolve("tmp"), "snapshot-").isEmpty();
     }
 
-    /** What is neither log nor snapshot nor Raft's own few files: nobody would ever delete it. */
+    /** Returns temporary and partial snapshot files, which would leak disk space if they stayed. */
     List<Path> leftovers() {
         return Stream.of(
                         list(group(), "sm.tmp").stream(),
@@ -67,7 +66,7 @@ final class RaftFiles {
                 .toList();
     }
 
-    /** The files of the log, the oldest first. */
+    /** Returns the log segment files, oldest first. */
     List<Path> segments() {
         return list(group().resolve("current"), "log_").stream()
                 .filter(file -> SEGMENT.matcher(name(file)).matches())
@@ -75,7 +74,7 @@ final class RaftFiles {
                 .toList();
     }
 
-    /** The index of the first entry that is still in the log. */
+    /** Returns the index of the first entry that is still in the log. */
     long firstIndex() {
         return segments().stream().findFirst().map(RaftFiles::firstIndex).orElse(0L);
     }
@@ -84,7 +83,7 @@ final class RaftFiles {
         return segments().stream().mapToLong(RaftFiles::size).sum();
     }
 
-    /** Turns one bit of a file over, in place. */
+    /** Flips one bit of a file in place. */
     static void flip(Path file, long position) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer one = ByteBuffer.allocate(1);
@@ -101,7 +100,7 @@ final class RaftFiles {
         return name.matches() ? Long.parseLong(name.group(2)) : -1;
     }
 
-    /** The index of the first entry of a file of the log. */
+    /** Returns the index of the first entry in a log segment file. */
     static long firstIndex(Path file) {
         Matcher name = SEGMENT.matcher(name(file));
         return name.matches() ? Long.parseLong(name.group(1)) : -1;
@@ -111,7 +110,7 @@ final class RaftFiles {
         try {
             return Files.size(file);
         } catch (NoSuchFileException e) {
-            return 0; // purged just now
+            return 0; // purged concurrently
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -122,7 +121,7 @@ final class RaftFiles {
     }
 
     private static List<Path> list(Path directory, String prefix) {
-        // Not Files.list: it fails when the directory is renamed under its feet.
+        // Files.list would fail if the directory is renamed concurrently.
         String[] names = directory.toFile().list((in, name) -> name.startsWith(prefix));
         return names == null
                 ? List.of()

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Node processes with {@code membership.auto-replace} lose their disks while two clients write. */
+/** Wipes the disks of node processes that have {@code membership.auto-replace} enabled, while two threads write. */
 @LongForm
 class ReplaceMemberClusterTest {
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -102,7 +102,7 @@ class ReplaceMemberClusterTest {
                 client.register(InstanceSpec.of(InstanceKey.of("written", id)).withLease(LeasePolicy.withoutTtl()));
                 acknowledged.add(id);
             } catch (RegistryException e) {
-                // Not acknowledged: it may or may not be there.
+                // Not acknowledged, so the registry may or may not have the instance.
             }
         }
     }
@@ -121,7 +121,7 @@ class ReplaceMemberClusterTest {
 
     private void assertNoWriteIsLost() {
         await().atMost(PATIENCE.multipliedBy(2)).ignoreExceptions().untilAsserted(() -> {
-            nodes.ids().stream().filter(id -> !nodes.isRunning(id)).forEach(nodes::start); // as a supervisor does
+            nodes.ids().stream().filter(id -> !nodes.isRunning(id)).forEach(nodes::start); // like a process supervisor
             assertThat(client.listMembers().members())
                     .filteredOn(member -> member.voter()
                             && member.status() != null

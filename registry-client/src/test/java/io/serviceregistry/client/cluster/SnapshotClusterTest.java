@@ -22,9 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose log no longer reaches back far enough catches up from a snapshot, and nodes start from their own. */
+/** Tests that a node catches up from a snapshot if the entries it needs were purged, and that nodes restart from their own snapshots. */
 class SnapshotClusterTest {
-    /** Small enough for a snapshot and a purge of the log within a few megabytes of registrations. */
+    /** Raft settings that cause a snapshot and a log purge within a few megabytes of registrations. */
     private static final String SMALL_LOG = """
             raft:
               snapshot-entries: 100
@@ -47,7 +47,7 @@ class SnapshotClusterTest {
     void startCluster() {
         nodes = NodeProcesses.started(3, directory, SMALL_LOG);
         observer = new ClusterObserver(nodes);
-        // Two megabytes at once, for nodes that have just been started: what takes long must not end in doubt.
+        // Long timeouts, so that a 2 MB burst on freshly started nodes does not fail as indeterminate.
         client = RegistryClient.builder()
                 .addresses(nodes.addresses())
                 .callDeadline(PATIENCE)
@@ -73,7 +73,7 @@ class SnapshotClusterTest {
         nodes.kill(away);
         Map<String, Long> granted = new TreeMap<>();
         long snapshotBefore = 0;
-        // Each round is about a segment of log; after a few, snapshots have let the first segments go.
+        // Each round writes about one log segment. After a few rounds, the first segments are purged.
         for (int round = 0; round < 5; round++) {
             granted.putAll(register(round));
             snapshotBefore = awaitSnapshotAfter(snapshotBefore, away);
@@ -114,7 +114,7 @@ class SnapshotClusterTest {
     }
 
     private List<Long> snapshots(String except) {
-        // A registration moves the log, so that a snapshot falls due by time or count.
+        // Append to the log, so that a snapshot becomes due by time or by entry count.
         client.register(InstanceSpec.of(InstanceKey.of("pulse", "p")).withLease(LeasePolicy.withoutTtl()));
         return nodes.ids().stream()
                 .filter(id -> !id.equals(except))

@@ -27,16 +27,15 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes die, freeze and find their disks damaged while snapshots are written, sent, installed, and the log is purged behind
- * them. Each time they come back, and nothing is lost: {@code AckedMeansDurable}, {@code SameDigestAtSameIndex},
- * {@code NoEarlyExpiry}. One cluster for all tests, since its state takes longest to make; {@code -Drounds=N} repeats each
- * blow.
+ * Kills nodes, suspends them and corrupts their files while snapshots are written, sent and installed, and while the log is purged. Each
+ * node must recover without data loss: {@code AckedMeansDurable}, {@code SameDigestAtSameIndex}, {@code NoEarlyExpiry}. All tests share one
+ * cluster, because filling it is the slowest step. {@code -Drounds=N} repeats each fault.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @LongForm
 @Tag("soak")
 class SnapshotsUnderFireClusterTest {
-    /** A snapshot after each few hundred registrations, and a log that soon no longer reaches back to one who was away. */
+    /** Raft settings for a snapshot every few hundred registrations, and a log so short that a stopped node soon needs a snapshot. */
     private static final String SNAPSHOTS_ALL_THE_TIME = """
             raft:
               snapshot-entries: 500
@@ -45,13 +44,13 @@ class SnapshotsUnderFireClusterTest {
               log-segment-size: 2MB
             """;
 
-    /** Nodes are started many times here, on machines that may be busy: only the moments to hit are urgent. */
+    /** Timeout for waits. Generous, because nodes are restarted many times on machines that may be busy. */
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private static final int ROUNDS = Integer.getInteger("rounds", 1);
     private static final int DISK_FAILED = 72;
 
-    /** Well above what 100 preserved entries and one snapshot's worth of log take, and far below what a run writes. */
+    /** Maximum log size in bytes: well above 100 retained entries plus one snapshot interval, and far below the total that a run writes. */
     private static final long LOG_BOUND = 32L << 20;
 
     @TempDir
@@ -85,7 +84,8 @@ class SnapshotsUnderFireClusterTest {
     void allIsWell() {
         awaitReady();
         load.assertNothingLost();
-        // Statuses are asked all the time, of nodes that still start or will not, too.
+        // The test polls Status constantly, even on nodes that are starting or failing. That must not cause unexpected
+        // errors.
         assertThat(nodes.ids())
                 .allSatisfy(id -> assertThat(nodes.log(id)).doesNotContain("nobody expected", "Unexpected error in"));
         await().atMost(PATIENCE)
@@ -94,7 +94,7 @@ class SnapshotsUnderFireClusterTest {
                                 .distinct())
                         .as("SameDigestAtSameIndex")
                         .hasSize(1));
-        load.burst(); // the next snapshot lets go of what the last one could not
+        load.burst(); // triggers a snapshot, which purges the remaining old segments
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(nodes.ids()).allSatisfy(this::isTidy));
     }
 
@@ -186,7 +186,9 @@ class SnapshotsUnderFireClusterTest {
         }
     }
 
-    /** Ratis renames the old snapshots away, then the new ones in: a crash between the two, as it leaves the disk. */
+    /**
+     * Ratis renames the old snapshot directory away and then the new one into place. This recreates the disk state of a crash in between.
+     */
     @Test
     void stoppedBetweenTheTwoRenamesOfAnInstall() throws IOException {
         String victim = follower();
@@ -198,12 +200,12 @@ class SnapshotsUnderFireClusterTest {
         restart(victim);
     }
 
-    /** Ratis purges from the newest file to the oldest: a crash within, as it leaves the disk. */
+    /** Ratis purges segments from newest to oldest. This recreates the disk state of a crash during a purge. */
     @Test
     void stoppedInTheMiddleOfAPurge() throws IOException {
         String victim = follower();
         RaftFiles files = files(victim);
-        load.goOn(); // in large entries: many files hold the few that are kept behind a snapshot
+        load.goOn(); // large entries, so that the retained ones span many segments
         watch(() -> coveredInTheMiddle(files).isPresent());
         nodes.kill(victim);
         load.pause();
@@ -212,7 +214,7 @@ class SnapshotsUnderFireClusterTest {
         restart(victim);
     }
 
-    /** The second file of the log, if the newest snapshot covers it. */
+    /** Returns the second log segment, if the newest snapshot covers it. */
     private static Optional<Path> coveredInTheMiddle(RaftFiles files) {
         List<Path> segments = files.segments();
         return segments.size() > 3 && files.newestSnapshot() >= RaftFiles.firstIndex(segments.get(2)) - 1
@@ -230,7 +232,7 @@ class SnapshotsUnderFireClusterTest {
         Set<Path> damaged = new TreeSet<>();
         nodes.start(victim);
         watch(() -> {
-            // Not only the newest of now: another may be due, and would be sent instead.
+            // Corrupt every new snapshot too, because the leader may take another one and send that instead.
             files(leader).snapshots().stream().filter(damaged::add).forEach(SnapshotsUnderFireClusterTest::flip);
             return !nodes.isRunning(leader);
         });
@@ -259,9 +261,8 @@ class SnapshotsUnderFireClusterTest {
     }
 
     /**
-     * Writes more than can be on its way to a node that does not answer: 4 MiB in the window of the stream, an append of 4 MiB
-     * that waits for room in it, and some in the system's buffers. All that reaches the node in the end, and if it were all
-     * there is, the node would need no snapshot.
+     * Writes more than can be in flight to a suspended node: 4 MiB in the stream's flow-control window, a 4 MiB append that waits for the
+     * window, and the socket buffers. That data still reaches the node, so without more writes it would need no snapshot.
      */
     private void exceedWhatIsUnderWay() {
         for (int megabytes = 0; megabytes < 24; megabytes += 4) {
@@ -269,7 +270,7 @@ class SnapshotsUnderFireClusterTest {
         }
     }
 
-    /** Writes until the others have let go of what a node would need to catch up from the log. */
+    /** Writes until the other nodes have purged the log entries that the given node needs to catch up. */
     private void outlive(String away) {
         List<String> others =
                 nodes.ids().stream().filter(id -> !id.equals(away)).toList();
@@ -329,7 +330,7 @@ class SnapshotsUnderFireClusterTest {
         }
     }
 
-    /** Waits for a moment that may be over within milliseconds. */
+    /** Polls every millisecond for a condition that may hold only briefly. */
     private static void watch(Callable<Boolean> moment) {
         ConditionFactory closely =
                 await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));

@@ -10,11 +10,11 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * Real nodes for all classes that are to ask them something, since it takes longer to start them. Every test has names of its own in
- * the registry, and leaves three nodes that serve.
+ * A cluster of three node processes that test classes share, because it is slow to start. Each test must use its own service names and
+ * leave all three nodes ready.
  */
 final class ThreeNodes implements AutoCloseable {
-    /** Enough for a log of which every fsync takes two seconds, three of them in a row at a change of the term. */
+    /** A disk failure timeout that tolerates the three consecutive two-second fsyncs of a term change. */
     private static final String PATIENT = "disk:\n  failed-after: 12s\n";
 
     private final Path directory = temporaryDirectory();
@@ -39,7 +39,9 @@ final class ThreeNodes implements AutoCloseable {
         return client;
     }
 
-    /** Another client, to be closed by who asks. It repeats no call for being slow: a renewal is told RECOVERED only once. */
+    /**
+     * Returns a new client, which the caller must close. It never retries a slow call, because only the first renewal reports RECOVERED.
+     */
     RegistryClient patientClient() {
         return RegistryClient.builder()
                 .addresses(nodes.addresses())

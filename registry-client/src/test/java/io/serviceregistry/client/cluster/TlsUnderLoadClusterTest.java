@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates, roots and modes change while a cluster serves: no call fails, no lease lapses, a watch misses nothing. */
+/** Changes certificates, root CAs and TLS modes under load. No call may fail, no lease may expire, and the watch must miss no change. */
 @LongForm
 @Tag("soak")
 class TlsUnderLoadClusterTest {
@@ -103,7 +103,7 @@ class TlsUnderLoadClusterTest {
         }
     }
 
-    /** Until all nodes have had the certificates with this end for longer than any connection lives. */
+    /** Waits until all nodes have used certificates with the given expiry time for longer than the maximum connection age. */
     private void awaitNewConnections(Application application, Instant end) {
         await().atMost(PATIENCE)
                 .during(CONNECTION_AGE.multipliedBy(3).dividedBy(2))
@@ -113,7 +113,7 @@ class TlsUnderLoadClusterTest {
                                         .isEqualTo(end)));
     }
 
-    /** Says when the new certificates end. */
+    /** Issues new certificates for all nodes, and returns their expiry time. */
     private Instant renew(Authority issuer) throws Exception {
         Instant end = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 3_600);
         for (String id : NODES) {
@@ -138,7 +138,7 @@ class TlsUnderLoadClusterTest {
         return RegistryClient.builder().addresses(nodes.addresses()).callDeadline(PATIENCE);
     }
 
-    /** Keeps instances registered, writes and watches, until it is closed and judged. */
+    /** A workload that renews leases, writes and watches. Closing it asserts that nothing failed or was missed. */
     private final class Application implements AutoCloseable {
         private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
         private final AtomicInteger written = new AtomicInteger();
@@ -173,7 +173,7 @@ class TlsUnderLoadClusterTest {
                 assertThat(writer.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
                 if (!writes.isCancelled()) {
-                    writes.get(); // throws what a write has thrown
+                    writes.get(); // rethrows the exception of a failed write
                 }
                 assertThat(written).hasPositiveValue();
                 await().atMost(PATIENCE)

@@ -1,4 +1,4 @@
-/** What the client promises against real nodes: three processes on this machine, killed and started again. */
+/** Tests of the client's guarantees against real node processes on this machine, which the tests kill and restart. */
 @NullMarked
 package io.serviceregistry.client.cluster;
 

@@ -35,8 +35,8 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What is open, by state, over simulated nodes in virtual time. */
-@SuppressWarnings("FutureReturnValueIgnored") // closing matters for what is counted
+/** Tests the counts of open registrations, watches and views, with fake nodes in virtual time. */
+@SuppressWarnings("FutureReturnValueIgnored") // only the effect of close() on the counts matters
 class CensusTest {
 
     private static final Duration WHILE = Duration.ofSeconds(5);

@@ -59,8 +59,8 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is to go on for ever outlives whatever one of its steps throws. Each loop of the client runs once for each step that it takes
- * out of itself, to a port, a clock, a thread or chance, and that step throws.
+ * Tests that the client's background loops survive exceptions. Each scenario is run once for every call that it makes to a transport,
+ * clock, executor or random generator, and that call throws.
  */
 class EndlessLoopsTest {
 
@@ -71,7 +71,7 @@ class EndlessLoopsTest {
 
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.serviceregistry.client");
 
-    /** Each of some hundred mishaps is an error with its stack trace. */
+    /** Each of the hundreds of injected faults would log an error with a stack trace. */
     @BeforeAll
     static void sayNothing() {
         LOG.setLevel(Level.OFF);
@@ -150,11 +150,11 @@ class EndlessLoopsTest {
             mishap.begin();
             view.start();
             for (int revision = 7; revision < 12; revision++) {
-                scheduler.advance(A_WHILE); // whoever says nothing for so long is left for another node
+                scheduler.advance(A_WHILE); // long enough for the idle timeout to open a new stream
                 streams.last().send(snapshot("i-" + revision));
                 streams.last().send(synced(revision));
             }
-            scheduler.advance(Duration.ofSeconds(10)); // time to come back from what went wrong at the last
+            scheduler.advance(Duration.ofSeconds(10)); // time to recover from a fault in the last round
             streams.last().send(snapshot("i-12"));
             streams.last().send(synced(12));
             assertThat(view.watch().state()).isInstanceOf(WatchState.Following.class);
@@ -231,7 +231,7 @@ class EndlessLoopsTest {
         assertThat(step).as("steps that had their turn").isGreaterThan(3);
     }
 
-    /** Its lease, at the latest once it has come back from a step that threw just now. */
+    /** Returns the lease id, after waiting for the registration to recover from a recent injected fault. */
     private static long lease(KeptRegistration registration, ManualScheduler scheduler) {
         long until = scheduler.nowNanos() + A_WHILE.toNanos();
         while (scheduler.nowNanos() - until < 0) {

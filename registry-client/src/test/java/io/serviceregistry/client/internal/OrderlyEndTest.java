@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The end of the JVM in virtual time: while the hook waits, the application's own hooks run. */
-@SuppressWarnings("FutureReturnValueIgnored") // closing and changing matter for what they send
+/** Simulates JVM shutdown in virtual time. The application's hooks run while the client's hook waits. */
+@SuppressWarnings("FutureReturnValueIgnored") // only the requests that are sent matter
 class OrderlyEndTest {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);

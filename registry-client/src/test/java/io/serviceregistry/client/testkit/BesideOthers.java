@@ -8,8 +8,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * A test that mostly waits, in full, for what does not come: other tests of its class go on meanwhile. Only for those that a busy machine
- * does not mislead.
+ * Runs a test concurrently with the other tests of its class. Meant for tests that mostly wait for a timeout, and whose result does not
+ * depend on the machine's load.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -15,49 +15,49 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Instances of a service named payments, as a view shows them, and snapshots of these. */
+/** Creates instances and snapshots of a test service named "payments", as a view would return them. */
 public final class Instances {
 
     private static final EffectiveStatus[] STATUSES = EffectiveStatus.values();
 
     private Instances() {}
 
-    /** UP, with lease 1, of the default weight, in no zone. */
+    /** Returns an UP instance with lease 1, the default weight and no zone. */
     public static Instance up(String id) {
         return up(InstanceSpec.of("payments", id, "http://" + id + ":80"));
     }
 
-    /** Several that are UP. */
+    /** Returns an UP instance for each id. */
     public static List<Instance> up(String... ids) {
         return Arrays.stream(ids).map(Instances::up).toList();
     }
 
-    /** UP, as its owner registered it. */
+    /** Returns an UP instance with the given spec. */
     public static Instance up(InstanceSpec spec) {
         return instance(spec, 1, EffectiveStatus.UP, null);
     }
 
-    /** So many that are UP: i-0, i-1 and so on. */
+    /** Returns {@code count} UP instances with the ids i-0, i-1 and so on. */
     public static List<Instance> up(int count) {
         return IntStream.range(0, count).mapToObj(i -> up("i-" + i)).toList();
     }
 
-    /** UP, in a zone. */
+    /** Returns an UP instance in the given zone. */
     public static Instance inZone(String zone, String id) {
         return up(up(id).spec().withZone(zone));
     }
 
-    /** UP, with a weight. */
+    /** Returns an UP instance with the given weight. */
     public static Instance weighted(String id, int weight) {
         return up(up(id).spec().withWeight(weight));
     }
 
-    /** The same, as a new registration of it. */
+    /** Returns a copy of the instance with the next lease id, as after a re-registration. */
     public static Instance registeredAgain(Instance instance) {
         return instance(instance.spec(), instance.leaseId() + 1, instance.status(), instance.override());
     }
 
-    /** The same, with this status, which it reported itself where that is possible. */
+    /** Returns a copy of the instance with the given effective status, and the matching reported status if there is one. */
     public static Instance with(EffectiveStatus status, Instance instance) {
         ReportedStatus reported = switch (status) {
             case STARTING -> ReportedStatus.STARTING;
@@ -69,7 +69,7 @@ public final class Instances {
         return instance(instance.spec().withStatus(reported), instance.leaseId(), status, instance.override());
     }
 
-    /** The same, lowered by an operator. */
+    /** Returns a copy of the instance with an operator's status override. */
     public static Instance overridden(EffectiveStatus status, Instance instance) {
         return instance(
                 instance.spec(),
@@ -78,7 +78,7 @@ public final class Instances {
                 new StatusOverride(OverrideScope.instance(instance.key()), status, "a reason", "an operator", 0));
     }
 
-    /** The same, lapsed, while the storm governor holds the service. */
+    /** Returns a copy of the instance whose lease has expired, but which self-preservation keeps healthy. */
     public static Instance held(Instance instance) {
         return new Instance(
                 instance.spec(),
@@ -97,7 +97,7 @@ public final class Instances {
                 null);
     }
 
-    /** Up to so many, in any status, of zones a, b and none, of weights 1 to 1,000. */
+    /** Returns a random number of instances with a random status, zone (a, b or none) and weight (1 to 1,000). */
     public static List<Instance> generated(int most, RandomGenerator random) {
         return IntStream.range(0, random.nextInt(most + 1))
                 .mapToObj(i -> {
@@ -110,17 +110,15 @@ public final class Instances {
                 .toList();
     }
 
-    /** What the registry says. */
     public static ServiceSnapshot snapshot(Instance... all) {
         return snapshot(List.of(all));
     }
 
-    /** What the registry says. */
+    /** Returns a snapshot of the instances whose source is the registry. */
     public static ServiceSnapshot snapshot(List<Instance> all) {
         return ServiceSnapshot.registry(7, all, EmptyReason.NO_SUCH_SERVICE);
     }
 
-    /** The ids. */
     public static List<String> ids(List<Instance> instances) {
         return instances.stream().map(instance -> instance.key().instanceId()).toList();
     }

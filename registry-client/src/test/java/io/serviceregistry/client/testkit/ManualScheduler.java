@@ -4,7 +4,7 @@ import io.serviceregistry.client.internal.call.Scheduler;
 import java.time.Duration;
 import java.util.PriorityQueue;
 
-/** Time and a thread, both moved by the test. Tasks run in the order they become due, at exactly their time. */
+/** A scheduler whose virtual clock is advanced by the test. Tasks run in order, each exactly at its due time. */
 public final class ManualScheduler implements Scheduler {
 
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
@@ -19,7 +19,7 @@ public final class ManualScheduler implements Scheduler {
         }
     }
 
-    /** Starts shortly before the monotonic clock wraps around, as it may. */
+    /** Starts 30 s before the clock overflows, which {@code System.nanoTime} may do too. */
     public ManualScheduler() {
         this(Long.MAX_VALUE - Duration.ofSeconds(30).toNanos());
     }
@@ -43,12 +43,12 @@ public final class ManualScheduler implements Scheduler {
         tasks.add(new Task(nowNanos + Math.max(0, delayNanos), sequence++, task));
     }
 
-    /** Runs what is due now. */
+    /** Runs the tasks that are due now. */
     public void drain() {
         advance(Duration.ZERO);
     }
 
-    /** Moves time on, running what becomes due on the way. */
+    /** Advances the clock, and runs the tasks that become due. */
     public void advance(Duration time) {
         long target = nowNanos + time.toNanos();
         for (Task next = tasks.peek(); next != null && next.atNanos - target <= 0; next = tasks.peek()) {
@@ -59,7 +59,6 @@ public final class ManualScheduler implements Scheduler {
         nowNanos = target;
     }
 
-    /** The number of tasks that wait. */
     public int waiting() {
         return tasks.size();
     }

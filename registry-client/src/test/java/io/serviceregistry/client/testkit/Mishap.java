@@ -4,8 +4,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
 /**
- * Makes one step of many throw, once: the one with the number given, counted over all ports that it is put before. Without such a
- * step it did not {@link #happened happen}, and all have had their turn.
+ * Makes the n-th method call throw once, counted across all wrapped interfaces. If the fault was not {@link #happened injected}, the code
+ * under test made fewer calls.
  */
 public final class Mishap {
 
@@ -17,17 +17,17 @@ public final class Mishap {
         this.at = at;
     }
 
-    /** Steps count from now on: what throws while a loop is being made, throws at whoever makes it. */
+    /** Starts counting calls. Calls made during construction are excluded, because their exceptions would reach the test. */
     public void begin() {
         begun = true;
     }
 
-    /** True once the step has thrown. */
+    /** Returns true once the selected call has thrown. */
     public boolean happened() {
         return steps > at;
     }
 
-    /** The port, whose calls are steps. */
+    /** Returns a proxy of an interface whose calls are counted and may throw. */
     public <P> P before(Class<P> port, P real) {
         return port.cast(Proxy.newProxyInstance(
                 port.getClassLoader(), new Class<?>[] {port}, (proxy, method, given) -> {

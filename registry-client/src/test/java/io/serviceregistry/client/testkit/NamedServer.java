@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** A gRPC server on loopback whose only method answers its name: an instance of some service. */
+/** A gRPC server on loopback whose only method returns the server's name. It stands in for an instance of an application service. */
 public final class NamedServer implements AutoCloseable {
 
     private static final MethodDescriptor<String, String> WHO = MethodDescriptor.<String, String>newBuilder()
@@ -27,11 +27,11 @@ public final class NamedServer implements AutoCloseable {
             .setResponseMarshaller(new Text())
             .build();
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30); // with a call that would never end
+    private static final Duration PATIENCE = Duration.ofSeconds(30); // default deadline of a call
 
     private final Server server;
 
-    /** Starts at once, on a free port. */
+    /** Starts the server on a free port. */
     public NamedServer(String name) {
         try {
             server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
@@ -48,23 +48,22 @@ public final class NamedServer implements AutoCloseable {
         }
     }
 
-    /** Where it takes calls. */
     public String uri() {
         return "grpc://127.0.0.1:" + server.getPort();
     }
 
-    /** The name of whoever a call over this channel reaches. */
+    /** Makes a call on the channel and returns the name of the server that handled it. */
     public static String who(Channel channel) {
         return who(channel, PATIENCE);
     }
 
-    /** The same for a caller who waits no longer than this. */
+    /** Makes a call with the given deadline and returns the name of the server that handled it. */
     public static String who(Channel channel, Duration patience) {
         return ClientCalls.blockingUnaryCall(
                 channel, WHO, CallOptions.DEFAULT.withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS), "");
     }
 
-    /** Breaks all connections, as the end of a process does. */
+    /** Closes all connections abruptly, as a process exit does. */
     @Override
     public void close() {
         server.shutdownNow();

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Notes what it hears of its leases, and does nothing about it. Confined to the thread that drives the scheduler. */
+/** A renewal listener that only records its callbacks. Confined to the thread that drives the scheduler. */
 public final class RecordingHolder implements LeaseHolder {
-    /** A lease id for each renewal, in their order. */
+    /** The lease id of each successful renewal, in order. */
     public final List<Long> renewed = new ArrayList<>();
 
     public final Set<Long> recovered = new HashSet<>();

@@ -44,12 +44,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as the client sees it, on a real socket: it does with each request what the test says, and everything that
- * arrives is recorded. By default it leads and grants whatever it is asked for.
+ * A fake node on a real socket, which records every request and responds as the test's script specifies. By default it acts as the leader
+ * and accepts every request.
  */
 public final class ScriptedNode implements AutoCloseable {
 
-    /** Say this instead of an answer to say nothing at all, as a stopped process does. */
+    /** A script result that makes the node send no response, like a suspended process. */
     public static final Object SILENCE = new Object();
 
     private static final AtomicLong LEASES = new AtomicLong();
@@ -68,34 +68,33 @@ public final class ScriptedNode implements AutoCloseable {
         this(id, Integer.MAX_VALUE);
     }
 
-    /** One that takes so many calls and streams at a time over one connection. */
+    /** Starts a node that allows the given number of concurrent calls and streams per connection. */
     public ScriptedNode(String id, int mostCallsPerConnection) {
         this(id, builder -> builder.maxConcurrentCallsPerConnection(mostCallsPerConnection));
     }
 
-    /** One whose server has these settings. */
+    /** Starts a node with custom gRPC server settings. */
     public ScriptedNode(String id, UnaryOperator<NettyServerBuilder> settings) {
         this.id = id;
         this.settings = settings;
         this.server = start();
     }
 
-    /** The address at which it listens. */
     public String address() {
         return "localhost:" + port;
     }
 
-    /** What it does with requests from now on: answers a message, fails with an exception, or keeps silent. */
+    /** Sets the function that maps each request to a response, a StatusRuntimeException or {@link #SILENCE}. */
     public void script(Function<Object, Object> newScript) {
         script = newScript;
     }
 
-    /** What it says of itself from now on. */
+    /** Sets the header of the default responses. */
     public void header(ResponseHeader newHeader) {
         header = newHeader;
     }
 
-    /** Whom it names as members from now on, by their ids and addresses; at first nobody. */
+    /** Sets the members that ListMembers returns. Initially there are none. */
     public void members(ScriptedNode... nodes) {
         members = Stream.of(nodes)
                 .map(node -> Member.newBuilder()
@@ -105,22 +104,22 @@ public final class ScriptedNode implements AutoCloseable {
                 .toList();
     }
 
-    /** Says nothing from now on, to nobody. */
+    /** Stops responding to all requests. */
     public void hang() {
         script(request -> SILENCE);
     }
 
-    /** The requests of a type that arrived so far. */
+    /** Returns the requests of the given type that were received so far. */
     public <T> List<T> received(Class<T> type) {
         return received.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** The number of streams of renewals opened so far. */
+    /** Returns the number of KeepAlive streams opened so far. */
     public long keepAliveStreams() {
         return keepAliveStreams.get();
     }
 
-    /** The answer of a node in its best mood. */
+    /** Returns the response of a healthy node to a request. */
     public Object obey(Object request) {
         ResponseHeader says = header == null ? Wire.leader(id, address(), 10) : header;
         if (request instanceof RegisterRequest register) {
@@ -155,7 +154,7 @@ public final class ScriptedNode implements AutoCloseable {
         return Status.UNIMPLEMENTED.asRuntimeException();
     }
 
-    /** Breaks all connections and listens no more. */
+    /** Closes all connections abruptly and stops listening. */
     public void stop() {
         server.shutdownNow();
         try {
@@ -165,7 +164,7 @@ public final class ScriptedNode implements AutoCloseable {
         }
     }
 
-    /** Listens again at the port it had. */
+    /** Starts listening again on the same port. */
     public void restart() {
         ClosedPorts.awaitFree(port);
         server = start();
@@ -190,7 +189,7 @@ public final class ScriptedNode implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("unchecked") // the script knows what the request is answered with
+    @SuppressWarnings("unchecked") // the script returns the right response type
     private <R> void reply(Object request, StreamObserver<R> answers, boolean last) {
         received.add(request);
         Object reply = script.apply(request);

@@ -7,11 +7,11 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
-/** Lets the script of a {@link ScriptedNode} see the token of the call that it answers. */
+/** Exposes the token of the current call to the script of a {@link ScriptedNode}. */
 public final class SentToken implements ServerInterceptor {
     private static final Context.Key<String> SENT = Context.keyWithDefault("authorization", "");
 
-    /** The header; empty without one. */
+    /** Returns the authorization header of the current call, or an empty string if it has none. */
     public static String current() {
         return SENT.get();
     }

@@ -8,16 +8,16 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.pkitesting.X509Bundle;
 import javax.net.ssl.SSLException;
 
-/** What a {@link ScriptedNode} needs to speak TLS. */
+/** Creates server TLS contexts for a {@link ScriptedNode}. */
 public final class ServerTls {
     private ServerTls() {}
 
-    /** With this certificate. */
+    /** Returns a context that presents the given certificate. */
     public static SslContext of(X509Bundle node) throws SSLException {
         return showing(node).build();
     }
 
-    /** With this certificate, and asking clients for one that {@code root} has issued. */
+    /** Returns a context that presents the given certificate and requests a client certificate issued by {@code root}. */
     public static SslContext askingClients(X509Bundle node, X509Bundle root, ClientAuth asked) throws SSLException {
         return showing(node)
                 .trustManager(root.getCertificate())

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A simulated registry for registrations, in virtual time: grants leases from 1 on at revisions from 101 on, or does
- * what the test says. A function that returns a StatusRuntimeException makes the call fail with what it means.
+ * A fake registry for registration RPCs, in virtual time. By default it grants lease ids from 1 at revisions from 101. A script that
+ * returns a StatusRuntimeException fails the call with the corresponding client exception.
  */
 public final class SimCalls implements RegistrationCalls {
 
@@ -46,27 +46,27 @@ public final class SimCalls implements RegistrationCalls {
         this.scheduler = scheduler;
     }
 
-    /** What registrations come to from now on. */
+    /** Sets the script for Register requests. */
     public void onRegister(Function<RegisterRequest, Object> reply) {
         onRegister = reply;
     }
 
-    /** What updates come to from now on. */
+    /** Sets the script for Update requests. */
     public void onUpdate(Function<UpdateRequest, Object> reply) {
         onUpdate = reply;
     }
 
-    /** What removals come to from now on. */
+    /** Sets the script for Deregister requests. */
     public void onDeregister(Function<DeregisterRequest, Object> reply) {
         onDeregister = reply;
     }
 
-    /** What looks come to from now on. */
+    /** Sets the script for GetInstance requests. */
     public void onGet(Function<GetInstanceRequest, Object> reply) {
         onGet = reply;
     }
 
-    /** How long every call takes from now on. */
+    /** Sets the latency of all later calls. */
     public void delay(Duration delay) {
         this.delay = delay;
     }
@@ -81,12 +81,12 @@ public final class SimCalls implements RegistrationCalls {
                 .build();
     }
 
-    /** The requests of a type sent so far. */
+    /** Returns the requests of the given type that were sent so far. */
     public <T> List<T> sent(Class<T> type) {
         return sent.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** The number of ids that may still be sent. */
+    /** Returns the number of request ids that have not been released. */
     public int unanswered() {
         return ids.unansweredCount();
     }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A simulated cluster that names its members, and nodes at addresses; everything asked is recorded. */
+/** A fake cluster with a member list and nodes at given addresses. Records all requests. */
 public final class SimMembers implements MemberSource {
 
     private final Scheduler scheduler;
@@ -27,7 +27,7 @@ public final class SimMembers implements MemberSource {
         this.scheduler = scheduler;
     }
 
-    /** The members as of a log index, each "id=address". */
+    /** Sets the member list and its log index. Each member is given as "id=address". */
     public void are(long logIndex, String... members) {
         ListMembersResponse.Builder builder =
                 ListMembersResponse.newBuilder().setHeader(Wire.follower("n1", "n1", "", logIndex));
@@ -38,27 +38,27 @@ public final class SimMembers implements MemberSource {
         answer = builder.build();
     }
 
-    /** Whom this client meets at an address from now on. */
+    /** Makes the node with the given id respond at an address. */
     public void meets(String address, String nodeId) {
         reachable.put(address, nodeId);
     }
 
-    /** Nobody answers any more. */
+    /** Makes all later requests for the member list fail. */
     public void fallSilent() {
         silent = true;
     }
 
-    /** When it was asked for the members. */
+    /** Returns the times at which the member list was requested. */
     public List<Long> lookedNanos() {
         return lookedNanos;
     }
 
-    /** Which addresses were tried. */
+    /** Returns the addresses at which the client tried to identify a node. */
     public List<String> greeted() {
         return greeted;
     }
 
-    /** Where connections are kept. */
+    /** Returns the addresses whose connections the client last chose to retain. */
     public Collection<String> kept() {
         return kept;
     }

@@ -12,22 +12,22 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Simulated nodes that take renewals in virtual time; everything sent is recorded. */
+/** Fake nodes that handle lease renewals in virtual time. Records every request. */
 public final class SimStreams implements RenewalStreams {
 
-    /** What a node does with a request for renewals. */
+    /** How a fake node handles a renewal request. */
     public enum Mood {
-        /** Renews within the delay set. */
+        /** The node responds after the configured delay. */
         ANSWERS,
-        /** Takes the request and never answers. */
+        /** The node accepts the request and never responds. */
         SILENT,
-        /** The connection fails at once. */
+        /** The connection fails immediately. */
         REFUSES,
-        /** Answers with an error of its own, such as that it knows no leader. */
+        /** The node responds with a node-specific error, such as no leader. */
         NOT_RENEWING
     }
 
-    /** One request as it was sent. */
+    /** A recorded renewal request. */
     public record Sent(long atNanos, String node, List<Long> leaseIds) {}
 
     private static final class Node {
@@ -47,32 +47,31 @@ public final class SimStreams implements RenewalStreams {
         this.scheduler = scheduler;
     }
 
-    /** Whom to tell. */
+    /** Sets the receiver of renewal results. */
     public void deliverTo(LeaseKeeper keeper) {
         this.keeper = keeper;
     }
 
-    /** What a node does from now on. */
+    /** Sets how a node handles later requests. */
     public void mood(String node, Mood mood) {
         node(node).mood = mood;
     }
 
-    /** How long a node takes from now on. */
+    /** Sets the response latency of a node. */
     public void delay(String node, Duration delay) {
         node(node).delay = delay;
     }
 
-    /** What becomes of each lease, as the registry would say when it is asked. */
+    /** Sets the function that gives the renewal status for each lease id. */
     public void outcomes(Function<Long, RenewalStatus> outcomes) {
         this.outcomes = outcomes;
     }
 
-    /** Everything sent so far. */
     public List<Sent> sent() {
         return sent;
     }
 
-    /** The nodes whose streams were given up, in order. */
+    /** Returns the nodes whose streams were reset, in order. */
     public List<String> resets() {
         return resets;
     }

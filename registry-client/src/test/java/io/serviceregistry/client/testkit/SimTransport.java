@@ -14,22 +14,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Simulated nodes in virtual time: each does with a request what the test says, and everything sent is recorded. */
+/** Fake nodes that handle unary calls in virtual time, as scripted by the test. Records every attempt. */
 public final class SimTransport implements NodeTransport {
 
-    /** What a node does with one request. */
+    /** A fake node's reaction to one request. */
     public sealed interface Reply {
-        /** Answers, or fails if it is a StatusRuntimeException, after a delay. */
+        /** Responds after a delay, or fails the call if the response is a StatusRuntimeException. */
         record After(Duration delay, Object answer) implements Reply {}
 
-        /** Takes the request and never answers. */
+        /** Accepts the request and never responds. */
         record Silence() implements Reply {}
 
         /** Refuses the connection. */
         record Refusal() implements Reply {}
     }
 
-    /** One attempt as it was sent. */
+    /** A recorded attempt. */
     public record Sent(long atNanos, String address, String method, Object request) {}
 
     private final ManualScheduler scheduler;
@@ -40,17 +40,16 @@ public final class SimTransport implements NodeTransport {
         this.scheduler = scheduler;
     }
 
-    /** What a node does from now on. Nodes of which nothing is said refuse connections. */
+    /** Sets the script of a node. Nodes without a script refuse connections. */
     public void node(String address, Function<Object, Reply> behavior) {
         nodes.put(address, behavior);
     }
 
-    /** Everything sent so far. */
     public List<Sent> sent() {
         return sent;
     }
 
-    /** A reply after a millisecond. */
+    /** Returns a reply that arrives after one millisecond. */
     public static Reply answer(Object answer) {
         return new Reply.After(Duration.ofMillis(1), answer);
     }
@@ -76,7 +75,7 @@ public final class SimTransport implements NodeTransport {
             future.completeExceptionally(new AttemptFailure(error.getStatus(), error.getTrailers(), true));
             return;
         }
-        // Through the wire's bytes: an answer of the wrong type fails here and not in the code under test.
+        // Serialize and parse, so that a response of the wrong type fails here and not in the code under test.
         @Nullable
         R typed = method.parseResponse(
                 ((com.google.protobuf.Message) answer).toByteString().newInput());

@@ -8,10 +8,10 @@ import io.serviceregistry.proto.v1.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Watch streams whose other end is the test. */
+/** Fake watch streams, on which the test plays the role of the node. */
 public final class SimWatchStreams implements WatchStreams {
 
-    /** A stream that was opened. */
+    /** A watch stream that the code under test has opened. */
     public static final class Opened implements Stream {
         private final String node;
         private final WatchRequest request;
@@ -24,29 +24,26 @@ public final class SimWatchStreams implements WatchStreams {
             this.reader = reader;
         }
 
-        /** Where to. */
         public String node() {
             return node;
         }
 
-        /** What it asks for. */
         public WatchRequest request() {
             return request;
         }
 
-        /** True once it was given up. */
         public boolean isCancelled() {
             return cancelled;
         }
 
-        /** The node sends. */
+        /** Delivers a response to the reader, unless the stream was cancelled. */
         public void send(WatchResponse response) {
             if (!cancelled) {
                 reader.received(response);
             }
         }
 
-        /** The node, or the way to it, ends the stream. */
+        /** Fails the stream with an error from the node or the network, unless it was cancelled. */
         public void breakOff(StatusRuntimeException error) {
             if (!cancelled) {
                 reader.broken(new AttemptFailure(error.getStatus(), error.getTrailers(), true));
@@ -61,12 +58,12 @@ public final class SimWatchStreams implements WatchStreams {
 
     private final List<Opened> opened = new ArrayList<>();
 
-    /** All streams so far. */
+    /** Returns all streams opened so far, including cancelled ones. */
     public List<Opened> opened() {
         return opened;
     }
 
-    /** The newest stream. */
+    /** Returns the most recently opened stream. */
     public Opened last() {
         return opened.get(opened.size() - 1);
     }

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a node sends on a watch of the service "payments". */
+/** Builds protobuf watch responses for a test service named "payments". */
 public final class WatchWire {
 
     private WatchWire() {}
@@ -35,12 +35,12 @@ public final class WatchWire {
                 .build();
     }
 
-    /** An instance that is UP. */
+    /** Returns an UP instance. */
     public static Instance instance(String id) {
         return instance(id, EffectiveStatus.EFFECTIVE_STATUS_UP);
     }
 
-    /** An instance in this status, with the default lease. */
+    /** Returns an instance with the given status and the default lease. */
     public static Instance instance(String id, EffectiveStatus status) {
         return Instance.newBuilder()
                 .setSpec(InstanceSpec.newBuilder()
@@ -76,7 +76,7 @@ public final class WatchWire {
                 .build();
     }
 
-    /** A part of a snapshot, of these instances. */
+    /** Returns one part of a snapshot with the given instances. */
     public static WatchResponse snapshot(Instance... instances) {
         return WatchResponse.newBuilder()
                 .setSnapshot(WatchSnapshot.newBuilder().addAllInstances(List.of(instances)))

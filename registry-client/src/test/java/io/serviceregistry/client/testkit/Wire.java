@@ -11,12 +11,12 @@ import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.Map;
 
-/** Headers and errors as a node would send them. */
+/** Builds response headers and gRPC errors as a node would send them. */
 public final class Wire {
 
     private Wire() {}
 
-    /** The header of a follower that knows a leader. */
+    /** Returns the header of a follower that reports the given leader. */
     public static ResponseHeader follower(String nodeId, String leaderId, String leaderAddress, long logIndex) {
         return ResponseHeader.newBuilder()
                 .setClusterId("cluster")
@@ -30,24 +30,24 @@ public final class Wire {
                 .build();
     }
 
-    /** The header of a leader. */
+    /** Returns the header of a leader. */
     public static ResponseHeader leader(String nodeId, String address, long logIndex) {
         return follower(nodeId, nodeId, address, logIndex).toBuilder()
                 .setRole(NodeRole.NODE_ROLE_LEADER)
                 .build();
     }
 
-    /** A refused write that was not applied, or a failed read. */
+    /** Returns the error for a write that was not applied, or for a failed read. */
     public static StatusRuntimeException notApplied(Status.Code code, String reason) {
         return error(code, reason, Map.of("outcome", "not_applied"), 0);
     }
 
-    /** A write of which the node does not know what became. */
+    /** Returns the error for a write whose outcome is unknown to the node. */
     public static StatusRuntimeException indeterminate(Status.Code code, String reason) {
         return error(code, reason, Map.of("outcome", "indeterminate"), 0);
     }
 
-    /** An error with particulars, asking to wait for so many milliseconds if that is more than 0. */
+    /** Returns an error with metadata, and with a retry delay if {@code retryMillis} is positive. */
     public static StatusRuntimeException error(
             Status.Code code, String reason, Map<String, String> metadata, long retryMillis) {
         com.google.rpc.Status.Builder status = com.google.rpc.Status.newBuilder()

@@ -1,4 +1,4 @@
-/** What the client's tests share: time moved by hand, simulated nodes, and a scripted server over real sockets. */
+/** Fixtures for the client's tests: a manual clock, fake nodes, and a scripted server on real sockets. */
 @NullMarked
 package io.serviceregistry.client.testkit;
 

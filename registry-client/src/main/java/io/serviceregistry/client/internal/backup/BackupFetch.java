@@ -28,13 +28,12 @@ import java.util.Iterator;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Fetches a backup into a file, from one node after the other until one gives it whole. Blocks; used by one thread. */
+/** Downloads a backup to a file, trying each node in turn until one delivers it intact. Blocking and not thread-safe. */
 public final class BackupFetch {
     private final NodeChannels channels;
     private final NodeSelector selector;
     private final LongSupplier nowNanos;
 
-    /** Over a client's channels. */
     public BackupFetch(NodeChannels channels, NodeSelector selector, LongSupplier nowNanos) {
         this.channels = channels;
         this.selector = selector;
@@ -42,10 +41,10 @@ public final class BackupFetch {
     }
 
     /**
-     * Fetches.
+     * Downloads and verifies a backup.
      *
-     * @throws RegistryException when no node gives it; the last one's reason
-     * @throws IOException when the file cannot be written
+     * @throws RegistryException with the last node's error, if no node delivers a backup
+     * @throws IOException if the file cannot be written
      */
     public BackupSummary into(Path file, ReadOptions read, BackupProgress progress) throws IOException {
         Set<String> tried = new HashSet<>();
@@ -95,7 +94,7 @@ public final class BackupFetch {
     private void fetch(String node, Path file, ReadOptions read, BackupProgress progress) throws IOException {
         var channel = channelTo(node);
         try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            // Takes a part when the one before is written: what is slow here waits at the node.
+            // Reads the next chunk only after writing the previous one, so a slow disk applies backpressure.
             Iterator<BackupResponse> parts = ClientCalls.blockingServerStreamingCall(
                     channel,
                     AdminServiceGrpc.getBackupMethod(),

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
 
-/** Looks through the file of a backup, as backup.proto describes it: every byte is verified before any is believed. */
+/** Verifies a backup file in the format of backup.proto. The checksum of the whole file is checked before the header is parsed. */
 public final class BackupReader {
     private static final long MAGIC = 0x89_52_45_47_42_4B_55_50L;
     private static final int FORMAT = 1;
@@ -29,11 +29,11 @@ public final class BackupReader {
     private BackupReader() {}
 
     /**
-     * What a whole backup says of itself.
+     * Verifies a backup file and returns the summary in its header.
      *
-     * @param progress hears how many bytes were looked through, every 64 KiB, on this thread
-     * @throws BackupDamagedException when it is not whole, or of a format of the file that this version does not know
-     * @throws IOException when the file is not there or cannot be read
+     * @param progress receives the number of bytes verified so far, every 64 KiB, on the calling thread
+     * @throws BackupDamagedException if the file is truncated or corrupt, or has an unsupported format version
+     * @throws IOException if the file is missing or unreadable
      */
     public static BackupSummary verify(Path file, LongConsumer progress) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {

@@ -1,4 +1,4 @@
-/** Backups: fetched from a node, and looked through. Knows nothing of what is in one beyond its header. */
+/** Downloads backups from a node and verifies backup files. Only the header of a backup is parsed. */
 @NullMarked
 package io.serviceregistry.client.internal.backup;
 

@@ -5,9 +5,9 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt failed. Carries what the transport knows; {@link StatusMapper} says what it means.
+ * The transport-level failure of one RPC attempt. {@link StatusMapper} converts it to a public exception.
  *
- * <p>Without a stack trace: during an outage there are many, and all from the same place.
+ * <p>Has no stack trace, because an outage creates many of these, all in the same place.
  */
 public final class AttemptFailure extends Exception {
 
@@ -18,9 +18,9 @@ public final class AttemptFailure extends Exception {
     private final boolean sent;
 
     /**
-     * The end of an attempt.
+     * Creates a failure from a gRPC status.
      *
-     * @param sent false only when the request certainly never left this process
+     * @param sent false only if the request certainly never left this process
      */
     public AttemptFailure(Status status, @Nullable Metadata trailers, boolean sent) {
         super(status.toString(), status.getCause(), false, false);

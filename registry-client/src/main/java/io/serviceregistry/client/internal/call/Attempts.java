@@ -15,15 +15,15 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of one call. Attempts follow one another, so the fields need no lock; only {@link #abandon} comes from
- * elsewhere, and it decides nothing but the result.
+ * Runs the attempts of one unary call. Attempts are sequential, so the fields need no lock. Only {@link #abandon} is called concurrently,
+ * and it only completes the result.
  *
- * <p>What always holds: once an attempt may have been applied, the call ends with an answer that speaks for the whole
- * request, or as indeterminate; never as "not applied".
+ * <p>Invariant: once an attempt may have been applied, the call completes with a definitive response or as indeterminate, never as "not
+ * applied".
  */
 final class Attempts<Q, R> {
 
-    /** Who asks for one node wants to know how it is: after a broken connection and a fresh one, it is down. */
+    /** Attempt limit for a call pinned to one node: if a broken connection and a new one both fail, the node is reported as down. */
     private static final int MAX_ATTEMPTS_AT_ONE_NODE = 3;
 
     private final Caller caller;
@@ -36,8 +36,8 @@ final class Attempts<Q, R> {
     private volatile boolean maybeApplied;
     private volatile @Nullable CompletableFuture<R> current;
     private int failures;
-    private @Nullable RegistryException told; // by a node, of itself and the others: why nobody could serve
-    private @Nullable RegistryException handshake; // the last that failed
+    private @Nullable RegistryException told; // last node-specific error, such as NO_LEADER
+    private @Nullable RegistryException handshake; // last TLS handshake failure
 
     Attempts(Caller caller, Call<Q, R> call, CallLimits limits, CallCounts.OfMethod counts) {
         this.caller = caller;
@@ -50,14 +50,14 @@ final class Attempts<Q, R> {
         return result;
     }
 
-    /** Makes the next attempt. */
+    /** Starts the next attempt. */
     void attempt() {
         if (result.isDone()) {
             return;
         }
         long now = caller.nowNanos();
         String address = nextAddress(now);
-        // At least a millisecond: a deadline that has just passed is reported by the attempt like any other.
+        // At least 1 ms, so that a deadline that has just passed is reported as a normal attempt timeout.
         long timeout = Math.max(1_000_000, Math.min(limits.attemptNanos(), limits.deadlineAtNanos() - now));
         counts.attempted(failures > 0);
         CompletableFuture<R> attempt = send(address, timeout);
@@ -74,12 +74,12 @@ final class Attempts<Q, R> {
                 }
             } catch (RuntimeException | Error e) {
                 result.completeExceptionally(
-                        StatusMapper.defect(e)); // a defect of ours must not leave the caller waiting
+                        StatusMapper.defect(e)); // a client bug must not leave the caller waiting
             }
         });
     }
 
-    /** What is thrown is a failure of this attempt: the next goes to another node. */
+    /** Sends the request. An exception from the transport fails only this attempt, and the next one goes to another node. */
     private CompletableFuture<R> send(String address, long timeoutNanos) {
         try {
             return caller.transport().send(address, call.method(), call.request(), timeoutNanos);
@@ -88,7 +88,7 @@ final class Attempts<Q, R> {
         }
     }
 
-    /** Ends the call now, because nobody is left to carry it on. */
+    /** Fails the call immediately, because the client is closed. */
     void abandon() {
         CompletableFuture<R> attempt = current;
         boolean underway = attempt != null && !attempt.isDone() && call.kind() != CallKind.READ;
@@ -104,7 +104,7 @@ final class Attempts<Q, R> {
             return pinned;
         }
         if (tried.size() >= caller.selector().ring().size()) {
-            tried.clear(); // everybody had a turn: start over
+            tried.clear(); // all nodes were tried: start a new round
         }
         String address = caller.selector().pick(call.kind() != CallKind.READ, tried, nowNanos);
         tried.add(address);
@@ -162,15 +162,14 @@ final class Attempts<Q, R> {
             return;
         }
         if (stranger && othersAreLeft()) {
-            caller.retryAfter(0, this::attempt); // no load to any node, so nothing to be paced
+            caller.retryAfter(0, this::attempt); // no node was loaded, so no backoff is needed
             return;
         }
         boolean elsewhere = StatusMapper.isOneNodesView(error) && othersAreLeft();
         long asked = elsewhere ? 0 : StatusMapper.retryDelay(failure).toNanos();
         long backoff = asked + caller.backoff().delayNanos(failures);
-        // The first retry of a call is free: when a node is lost, every call in flight there moves to another at once,
-        // and
-        // that is no more than the load there was.
+        // The first retry needs no token from the retry budget: if a node is lost, all its calls move to other nodes at
+        // once, which does not increase the total load.
         boolean free = failures == 1;
         long wait = free ? backoff : Math.max(backoff, caller.budget().take(now));
         if (now + wait - limits.deadlineAtNanos() >= 0) {
@@ -183,7 +182,10 @@ final class Attempts<Q, R> {
         caller.retryAfter(wait, this::attempt);
     }
 
-    /** Waiting mends no certificate. A first failure may be that of an earlier connection, which gRPC remembers. */
+    /**
+     * Returns true if TLS has failed on all nodes, which retries cannot fix. Requires several failures, because gRPC may report a cached
+     * failure of an earlier connection.
+     */
     private boolean tlsRefusesAll() {
         return failures >= MAX_ATTEMPTS_AT_ONE_NODE
                 && refusedByTls.containsAll(caller.selector().ring());
@@ -194,7 +196,7 @@ final class Attempts<Q, R> {
         if (!StatusMapper.isSilence(failure)) {
             return StatusMapper.toException(failure, call.kind(), context);
         }
-        // To a caller it is the whole call that was not answered, whatever part of its time the last node had.
+        // Report the elapsed time of the whole call, not only that of the last attempt.
         boolean onlyOne = failures == 0 || call.pinnedTo() != null;
         Status silence = Status.DEADLINE_EXCEEDED.withDescription(FailureText.silence(nowNanos - limits.begunNanos()));
         return StatusMapper.toException(
@@ -203,7 +205,7 @@ final class Attempts<Q, R> {
                 onlyOne ? context : call.name() + ", at last at " + address);
     }
 
-    /** What a node said of the cluster, or else a failed handshake, explains more than the silence of another. */
+    /** Returns the most informative error: a node's error, or else a TLS failure, is preferred to a later timeout or connection failure. */
     private RegistryException reason(RegistryException last) {
         RegistryException said = told == null && last.reason() == ErrorReason.UNREACHABLE ? handshake : told;
         boolean explains = last.reason() == ErrorReason.UNREACHABLE
@@ -218,7 +220,7 @@ final class Attempts<Q, R> {
             return;
         }
         ErrorReason reason = last.reason() == ErrorReason.REQUEST_TOO_OLD ? last.reason() : ErrorReason.INDETERMINATE;
-        // Not safe to repeat: the next call would carry another request id.
+        // Not safe to retry, because a new call would have a different request id.
         ErrorDetails details = new ErrorDetails(
                 reason, Outcome.INDETERMINATE, false, last.details().metadata());
         result.completeExceptionally(new IndeterminateException(

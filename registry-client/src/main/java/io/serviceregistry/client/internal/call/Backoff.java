@@ -4,20 +4,20 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Exponential backoff with full jitter: a random time up to a bound that doubles with each attempt. Clients that fail
- * together do not come back together.
+ * Exponential backoff with full jitter: a random delay up to a bound that doubles with each attempt, so that clients which fail together do
+ * not retry together.
  *
- * <p>As thread-safe as its random generator.
+ * <p>Thread-safe if its random generator is.
  */
 public final class Backoff {
 
-    private static final int MAX_DOUBLINGS = 30; // keeps the shift far from overflow
+    private static final int MAX_DOUBLINGS = 30; // prevents overflow of the shift
 
     /**
-     * How long waits may get.
+     * The range of the backoff.
      *
-     * @param base the bound of the first wait
-     * @param longest the bound of every wait
+     * @param base the upper bound of the first delay
+     * @param longest the upper bound of all delays
      */
     public record Bounds(Duration base, Duration longest) {
         public Bounds {
@@ -32,29 +32,28 @@ public final class Backoff {
     private final long maxNanos;
     private final RandomGenerator random;
 
-    /** Waits within the bounds, as {@code random} would have it. */
     public Backoff(Bounds bounds, RandomGenerator random) {
         this.baseNanos = bounds.base().toNanos();
         this.maxNanos = bounds.longest().toNanos();
         this.random = random;
     }
 
-    /** The wait after so many failures, 1 or more. */
+    /** Returns the retry delay after the given number of failures, which is at least 1. */
     public long delayNanos(int failures) {
         return withinNanos(boundNanos(failures));
     }
 
-    /** The wait after a refusal that only an operator can mend: between the bound and its double. */
+    /** Returns a longer delay, between the bound and twice the bound, for errors that only an operator can fix. */
     public long slowDelayNanos(int failures) {
         return boundNanos(failures) + delayNanos(failures);
     }
 
-    /** A wait of at most so long, which somebody else has set: 0 or more. */
+    /** Returns a random delay between 0 and the given non-negative limit. */
     public long withinNanos(long longestNanos) {
         return random.nextLong(longestNanos + 1);
     }
 
-    /** The longest wait after so many failures. */
+    /** Returns the upper bound of the delay after the given number of failures. */
     long boundNanos(int failures) {
         int doublings = Math.min(Math.max(failures - 1, 0), MAX_DOUBLINGS);
         long bound = baseNanos << doublings;

@@ -7,15 +7,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call, whatever number of attempts it takes.
+ * Describes one unary call, which may take several attempts.
  *
- * @param method the method
- * @param request the request, the same on every attempt
- * @param kind what a second attempt could do
- * @param header finds the header of an answer
- * @param upToDate tells from an answer whether its node was certainly up to date
- * @param upToDateOnly whether an answer of another node counts as none
- * @param pinnedTo the only node to ask; null for any
+ * @param request the request, identical in every attempt
+ * @param kind whether the call is safe to retry
+ * @param header extracts the header from a response
+ * @param upToDate tests whether a response proves that its node was up to date
+ * @param upToDateOnly whether a response that fails {@code upToDate} counts as a failed attempt
+ * @param pinnedTo the address of the only node to call, or null for any node
  */
 record Call<Q, R>(
         MethodDescriptor<Q, R> method,
@@ -26,27 +25,27 @@ record Call<Q, R>(
         boolean upToDateOnly,
         @Nullable String pinnedTo) {
 
-    /** A call to any node; its answers come from nodes that are up to date. */
+    /** Creates a call to any node, whose responses are all considered up to date. */
     Call(MethodDescriptor<Q, R> method, Q request, CallKind kind, Function<R, ResponseHeader> header) {
         this(method, request, kind, header, answer -> true, false, null);
     }
 
-    /** The same, whose answers prove to be up to date only so. */
+    /** Returns a copy that considers a response up to date only if it matches {@code proof}. */
     Call<Q, R> upToDateIf(Predicate<R> proof) {
         return new Call<>(method, request, kind, header, proof, upToDateOnly, pinnedTo);
     }
 
-    /** The same, going on until a node answers that is up to date. */
+    /** Returns a copy that is retried until an up-to-date node responds. */
     Call<Q, R> fromUpToDateOnly() {
         return new Call<>(method, request, kind, header, upToDate, true, pinnedTo);
     }
 
-    /** The same, to one node only. */
+    /** Returns a copy that is sent only to the given node. */
     Call<Q, R> pinnedTo(String address) {
         return new Call<>(method, request, kind, header, upToDate, upToDateOnly, address);
     }
 
-    /** The method's name without its service, for messages. */
+    /** Returns the RPC method name without its service, for error messages and counters. */
     String name() {
         String bare = method.getBareMethodName();
         return bare == null ? method.getFullMethodName() : bare;

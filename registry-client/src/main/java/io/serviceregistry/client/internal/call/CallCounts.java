@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts calls by method. Methods are there before their first call, so that a first failure is seen as a step from zero.
+ * Counts unary calls by RPC method. Counters start at zero before the first call, so that monitoring sees a first failure as an increase.
  *
- * <p>Thread-safe; counting takes no lock.
+ * <p>Thread-safe. Counting is lock-free.
  */
 public final class CallCounts {
 
@@ -40,12 +40,11 @@ public final class CallCounts {
         }
     }
 
-    /** The counts of one method. */
     OfMethod of(String method) {
         return methods.computeIfAbsent(method, unused -> new OfMethod());
     }
 
-    /** The counts now, by method. */
+    /** Returns the current counts by RPC method name. */
     public SortedMap<String, ClientStats.Calls> snapshot() {
         SortedMap<String, ClientStats.Calls> snapshot = new TreeMap<>();
         methods.forEach((method, counts) -> snapshot.put(method, counts.snapshot()));

@@ -1,11 +1,11 @@
 package io.serviceregistry.client.internal.call;
 
-/** What a second attempt of a call could do. */
+/** Classifies a call by whether it is safe to retry. */
 public enum CallKind {
-    /** Nothing: it only reads. */
+    /** A read, which is always safe to retry. */
     READ,
-    /** Nothing: it carries a request id, or repeating it is harmless. */
+    /** A write that is safe to retry, because it has a request id or is idempotent. */
     REPEATABLE_WRITE,
-    /** Take effect twice: tried again only when the attempt before was certainly not applied. */
+    /** A write that could take effect twice. It is retried only if the previous attempt was certainly not applied. */
     SINGLE_WRITE
 }

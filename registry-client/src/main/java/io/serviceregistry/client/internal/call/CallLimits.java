@@ -1,11 +1,11 @@
 package io.serviceregistry.client.internal.call;
 
 /**
- * How long a call may take.
+ * The time limits of one call.
  *
- * @param begunNanos when it began, in the scheduler's time
- * @param deadlineAtNanos when the call has to be over, in the scheduler's time
- * @param attemptNanos the longest one attempt takes before another node is tried
+ * @param begunNanos the start time of the call, on the scheduler's clock
+ * @param deadlineAtNanos the deadline of the whole call, on the scheduler's clock
+ * @param attemptNanos the timeout of one attempt, after which another node is tried
  */
 record CallLimits(long begunNanos, long deadlineAtNanos, long attemptNanos) {
 

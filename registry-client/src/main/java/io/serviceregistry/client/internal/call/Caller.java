@@ -19,11 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries calls out: attempts, one after the other, each on another node than the one before, until one is answered or
- * the deadline of the call has come.
+ * Executes unary calls, retrying each on a different node until it succeeds, fails permanently or reaches its deadline.
  *
- * <p>Thread-safe. Never blocks. Futures complete on the transport's threads or on those of {@code executor}, never on
- * the scheduler's, so that what applications hang on them cannot hold up anything of ours.
+ * <p>Thread-safe and non-blocking. Futures complete on the transport's threads or on {@code executor}, never on the scheduler's thread, so
+ * application callbacks cannot delay the client's own tasks.
  */
 public final class Caller implements AutoCloseable {
 
@@ -58,17 +57,13 @@ public final class Caller implements AutoCloseable {
         this.registryTime = registryTime;
     }
 
-    /**
-     * Carries a call out. The future fails with a {@link RegistryException}.
-     *
-     * @param limits how long the call and each attempt may take
-     */
+    /** Executes a call. The future fails with a {@link RegistryException}. */
     <Q, R> CompletableFuture<R> call(Call<Q, R> call, CallLimits limits) {
         CallCounts.OfMethod counted = counts.of(call.name());
         long begunNanos = scheduler.nowNanos();
         Attempts<Q, R> attempts = new Attempts<>(this, call, limits, counted);
         inFlight.add(attempts);
-        // What callers get completes after this: who sees a result finds it counted.
+        // Return the dependent future, so that the counters are updated before the caller sees the result.
         CompletableFuture<R> result = attempts.result().whenComplete((answer, error) -> {
             inFlight.remove(attempts);
             RegistryException failure = asFailure(error);
@@ -86,12 +81,11 @@ public final class Caller implements AutoCloseable {
         return result;
     }
 
-    /** What became of calls so far. */
     public CallCounts counts() {
         return counts;
     }
 
-    /** What the last attempt of any call met; empty while nodes answer. */
+    /** Returns the failure of the most recent attempt of any call, or empty if that attempt got a definitive response. */
     Optional<RegistryException> trouble() {
         return Optional.ofNullable(trouble);
     }
@@ -100,17 +94,16 @@ public final class Caller implements AutoCloseable {
         trouble = failure;
     }
 
-    /** Tells an observer of every call that ends from now on. */
+    /** Adds an observer that is notified of every completed call. */
     public void observe(CallObserver observer) {
         observers.add(observer);
     }
 
-    /** Tells an observer nothing more. */
     public void forget(CallObserver observer) {
         observers.remove(observer);
     }
 
-    /** Ends every call in flight and refuses new ones. */
+    /** Fails all calls in flight and rejects new ones. */
     @Override
     public void close() {
         closed = true;
@@ -153,7 +146,7 @@ public final class Caller implements AutoCloseable {
                 executor.execute(attempt);
             } catch (RuntimeException | Error e) {
                 log.warn("No thread for another attempt; waiting for one: {}", e.toString());
-                retryAfter(EndlessLoop.PAUSE_NANOS, attempt); // nothing runs here any more once the client is closed
+                retryAfter(EndlessLoop.PAUSE_NANOS, attempt); // the scheduler drops this task if the client is closed
             }
         });
     }
@@ -162,7 +155,7 @@ public final class Caller implements AutoCloseable {
         try {
             observer.ended(method, failure, Duration.ofNanos(scheduler.nowNanos() - begunNanos));
         } catch (RuntimeException e) {
-            log.error("An observer of calls failed", e); // its defect is not the call's
+            log.error("An observer of calls failed", e); // an observer's bug must not fail the call
         }
     }
 

@@ -6,14 +6,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The real {@link Scheduler}: one daemon thread and the monotonic clock. */
+/** A {@link Scheduler} that uses one daemon thread and {@code System.nanoTime}. */
 public final class DaemonScheduler implements Scheduler, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(DaemonScheduler.class);
 
     private final ScheduledThreadPoolExecutor executor;
 
-    /** A scheduler whose thread has that name. */
     public DaemonScheduler(String threadName) {
         this.executor = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, threadName);
@@ -35,7 +34,7 @@ public final class DaemonScheduler implements Scheduler, AutoCloseable {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // guarded() lets nothing escape into the future
+    @SuppressWarnings("FutureReturnValueIgnored") // guarded() catches all exceptions
     public void schedule(long delayNanos, Runnable task) {
         try {
             executor.schedule(() -> guarded(task), delayNanos, TimeUnit.NANOSECONDS);
@@ -44,7 +43,7 @@ public final class DaemonScheduler implements Scheduler, AutoCloseable {
         }
     }
 
-    /** Stops within a second; tasks that wait are dropped. */
+    /** Stops the thread, waiting up to one second. Pending tasks are dropped. */
     @Override
     public void close() {
         executor.shutdownNow();
@@ -55,7 +54,7 @@ public final class DaemonScheduler implements Scheduler, AutoCloseable {
         }
     }
 
-    /** The thread lives inside an application that relies on it: a defect in one task must not end all the others. */
+    /** Runs a task and logs any exception, so that a bug in one task does not affect the others. */
     private static void guarded(Runnable task) {
         try {
             task.run();

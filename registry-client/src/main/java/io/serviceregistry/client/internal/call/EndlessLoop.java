@@ -5,11 +5,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time and thread of a loop that is to go on for as long as the client is open, whatever one of its steps throws: the loop is
- * then told to mend itself, which is to go on from what it knows for certain. Mending that throws is done again after a while.
+ * A scheduler for background loops that must run until the client is closed. If a task throws, a recovery callback runs to restart the loop
+ * from a known state. If the callback throws too, it is retried after a delay.
  *
- * <p>Without this a defect, or a moment without memory for a thread, would end a registration or a view for good, in a process
- * that is well otherwise.
+ * <p>Otherwise a bug, or a brief failure to allocate a thread, would permanently stop a registration or a view in a healthy process.
  */
 public final class EndlessLoop implements Scheduler {
 
@@ -20,7 +19,7 @@ public final class EndlessLoop implements Scheduler {
     private final Scheduler scheduler;
     private final Runnable mend;
 
-    /** A loop on the thread of {@code scheduler}, where {@code mend} runs too. */
+    /** Runs tasks and the recovery callback on the thread of {@code scheduler}. */
     public EndlessLoop(Scheduler scheduler, Runnable mend) {
         this.scheduler = scheduler;
         this.mend = mend;
@@ -41,7 +40,7 @@ public final class EndlessLoop implements Scheduler {
         scheduler.schedule(delayNanos, () -> step(step));
     }
 
-    /** Takes a step now. On the scheduler's thread only. */
+    /** Runs a task immediately, and recovers if it throws. Must be called on the scheduler's thread. */
     public void step(Runnable step) {
         try {
             step.run();

@@ -7,15 +7,15 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What happened to an attempt that no node has answered, for people: gRPC's own words are about its insides. */
+/** Builds readable messages for attempts that got no response. gRPC's own messages describe its internals. */
 final class FailureText {
 
     private FailureText() {}
 
-    /** The words for a failure. */
+    /** Returns a readable description of a transport failure. */
     static String of(Status status) {
         IOException system = systemFailure(status.getCause());
-        if (system instanceof UnknownHostException) { // whose message is the name and no more
+        if (system instanceof UnknownHostException) { // its message is only the host name
             return "nobody knows a host of that name";
         }
         if (system != null) {
@@ -30,14 +30,14 @@ final class FailureText {
         return text.startsWith("Network closed") ? "the connection broke off" : text;
     }
 
-    /** The words for an answer that did not come. */
+    /** Returns the message for a call that timed out after the given time. */
     static String silence(long nanos) {
         double seconds = Math.round(nanos / 1e8) / 10.0;
         String waited = seconds == Math.rint(seconds) ? Long.toString((long) seconds) : Double.toString(seconds);
         return "no answer within " + (seconds < 1 ? Duration.ofNanos(nanos).toMillis() + " ms" : waited + " s");
     }
 
-    /** What the system said, which is the innermost of what was made of it. */
+    /** Returns the innermost IOException in the chain of causes, or null if there is none. */
     private static @Nullable IOException systemFailure(@Nullable Throwable failure) {
         IOException found = null;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

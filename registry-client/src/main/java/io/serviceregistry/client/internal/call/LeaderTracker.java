@@ -8,17 +8,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Learns from headers where the leader takes calls.
+ * Tracks the leader's address from response headers.
  *
- * <p>A leader is reached by the address by which its node has answered before, if it has; the address it advertises may
- * be one that only its peers can reach. Headers carry no term, so the log index decides between two that contradict
- * each other: a node that lags behind does not bring an old leader back.
+ * <p>An address at which the leader has already responded is preferred to its advertised address, which only its peers may be able to
+ * reach. Headers carry no term, so conflicts are resolved by log index: a lagging node cannot reinstate an old leader.
  *
- * <p>Not thread-safe; {@link NodeSelector} guards it.
+ * <p>Not thread-safe; guarded by {@link NodeSelector}.
  */
 final class LeaderTracker {
 
-    private static final int MAX_NODES = 64; // node ids come from the wire; no cluster has more
+    private static final int MAX_NODES = 64; // bounds the node ids taken from responses
 
     private final Map<String, String> addressByNodeId = new HashMap<>();
     private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
@@ -26,7 +25,7 @@ final class LeaderTracker {
     private @Nullable String leaderAddress;
     private long learnedAtIndex;
 
-    /** A node answered at an address. */
+    /** Records the header of a response from the node at {@code address}. */
     void observe(String address, ResponseHeader header) {
         ClusterIdentity answering = ClusterIdentity.of(header);
         if (!answering.continues(cluster)) {
@@ -51,7 +50,7 @@ final class LeaderTracker {
         }
     }
 
-    /** The leader's address, when it is known. */
+    /** Returns the leader's address, if known. */
     Optional<String> leader() {
         return Optional.ofNullable(leaderAddress);
     }

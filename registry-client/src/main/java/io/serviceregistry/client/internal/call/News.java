@@ -6,17 +6,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries news to the application off the threads of the client, so that nothing an application does holds up a renewal
- * or a view.
+ * Runs application callbacks off the client's own threads, so that the application cannot delay lease renewals or view updates.
  *
- * @param listeners runs calls to listeners one at a time, in order
- * @param completions completes futures that applications wait for, any number at a time
+ * @param listeners runs listener callbacks one at a time, in order
+ * @param completions completes the futures given to the application, concurrently
  */
 public record News(Executor listeners, Executor completions) {
 
     private static final Logger log = LoggerFactory.getLogger(News.class);
 
-    /** Tells a listener. One whose executor takes no more hears no more, and harms nobody else. */
+    /** Runs a listener callback on the listener executor. If the executor rejects it, it is dropped without affecting other listeners. */
     public void tell(Runnable news) {
         try {
             listeners.execute(() -> {

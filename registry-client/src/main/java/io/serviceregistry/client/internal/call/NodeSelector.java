@@ -16,15 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the node for each attempt: the leader for writes while it is known and well; otherwise one node of the ring,
- * always the same until it fails, and the one that renews leases, if one does. The ring is shuffled, so that many clients
- * spread over the nodes.
+ * Chooses the node for each attempt. Writes go to the leader if it is known and healthy. All other attempts stick to one node of the ring
+ * (the list of node addresses) until it fails, preferably the node that renews the leases. The ring is shuffled to spread clients over the
+ * nodes.
  *
- * <p>A node that failed is suspect for a time that doubles with each failure and is chosen last meanwhile. When the
- * time is over a single attempt goes there on probation, and the others follow when it works out: a node that hangs
- * costs one slow attempt now and then, not one per call.
+ * <p>A failed node is chosen last for a penalty period that doubles with each failure. After that period a single trial attempt is sent,
+ * and other calls follow if it succeeds. A hung node thus costs an occasional slow attempt, not one per call.
  *
- * <p>Where somebody answers who is no node of the registry, the address is wrong: it comes last of all until a node answers there.
+ * <p>An address at which a server other than a registry node responds is ranked last of all, until a node responds there.
  *
  * <p>Thread-safe.
  */
@@ -34,19 +33,19 @@ public final class NodeSelector {
 
     private static final long FIRST_SUSPICION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long LONGEST_SUSPICION_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** For an address that only headers named: it may be one that clients can never reach. */
+    /** Maximum penalty for a leader address that is known only from headers, which clients may never be able to reach. */
     private static final long LONGEST_SUSPICION_OF_LEARNED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private static final long PROBATION_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int MAX_DOUBLINGS = 20;
-    private static final int MAX_LEARNED = 64; // addresses come from the wire
+    private static final int MAX_LEARNED = 64; // bounds the addresses taken from responses
 
-    /** Hears of nodes that answer and of nodes that do not, on any thread, and must be quick. */
+    /** Notified when a node responds or fails. Called on any thread, and must return quickly. */
     public interface Witness {
-        /** A node answered. */
+        /** Called when a node has responded. */
         void answered();
 
-        /** A node did not answer, or says that it cannot serve. */
+        /** Called when a node did not respond or reported that it cannot serve requests. */
         void failed();
     }
 
@@ -60,9 +59,9 @@ public final class NodeSelector {
 
     private final Map<String, Suspicion> suspicions = new HashMap<>();
     private final LeaderTracker leaderTracker = new LeaderTracker();
-    private volatile List<String> ring; // never empty, never changed in place
+    private volatile List<String> ring; // never empty; immutable
     private volatile Witness witness = NOBODY;
-    private String sticky; // one of the ring
+    private String sticky; // the preferred node; always in the ring
 
     private static final class Suspicion {
         int failures;
@@ -70,7 +69,7 @@ public final class NodeSelector {
         boolean stranger;
     }
 
-    /** The configured addresses; {@code random} shuffles them. */
+    /** Creates a selector over the configured addresses, shuffled with {@code random}. */
     public NodeSelector(List<String> addresses, Random random) {
         List<String> shuffled = new ArrayList<>(addresses);
         Collections.shuffle(shuffled, random);
@@ -78,12 +77,14 @@ public final class NodeSelector {
         this.sticky = ring.get(0);
     }
 
-    /** The addresses in the order in which this client tries them; at first the configured ones. Immutable. */
+    /** Returns the immutable list of node addresses in the order in which they are tried. Initially these are the configured addresses. */
     public List<String> ring() {
         return ring;
     }
 
-    /** Another ring, not empty. What is not in it is chosen no more, unless it leads; what stays keeps its standing. */
+    /**
+     * Replaces the address list with a non-empty one. A removed node is chosen only while it leads. Remaining nodes keep their penalties.
+     */
     public synchronized void change(List<String> newRing) {
         ring = List.copyOf(newRing);
         if (!ring.contains(sticky)) {
@@ -91,17 +92,17 @@ public final class NodeSelector {
         }
     }
 
-    /** Tells somebody, nobody else from now on, of nodes that answer and that do not. */
+    /** Sets the only listener for node responses and failures. */
     public void tell(Witness newWitness) {
         witness = newWitness;
     }
 
-    /** The leader's address, when it is known. */
+    /** Returns the leader's address, if known. */
     public synchronized Optional<String> leader() {
         return leaderTracker.leader();
     }
 
-    /** The node for the next attempt of a call that has tried some nodes before. */
+    /** Returns the node for the next attempt of a call, avoiding the nodes in {@code tried}. */
     synchronized String pick(boolean preferLeader, Set<String> tried, long nowNanos) {
         if (preferLeader) {
             Optional<String> leader = leaderTracker.leader();
@@ -126,24 +127,24 @@ public final class NodeSelector {
                 .findFirst();
     }
 
-    /** The node for a stream that reads: not one of those tried before, while there is another. */
+    /** Returns the node for a read stream, avoiding the nodes in {@code tried} if another one is left. */
     public synchronized String pickForReading(Set<String> tried, long nowNanos) {
         return pick(false, tried, nowNanos);
     }
 
-    /** The node answered, be it with a refusal of the request: it is well. */
+    /** Clears the penalty of a node that has responded, even if it rejected the request. */
     public synchronized void answered(String address) {
         suspicions.remove(address);
     }
 
-    /** Renewals are answered there: what is begun from now on goes there too, so that one connection carries all. */
+    /** Makes the node that renews the leases the preferred one, so that new calls share its connection. */
     public synchronized void settle(String address) {
         if (ring.contains(address)) {
             sticky = address;
         }
     }
 
-    /** A header came from the node. */
+    /** Records the header of a response from a node. */
     public void learn(String address, ResponseHeader header) {
         synchronized (this) {
             leaderTracker.observe(address, header);
@@ -151,13 +152,13 @@ public final class NodeSelector {
         witness.answered();
     }
 
-    /** The node did not answer, or says that it cannot serve. */
+    /** Penalizes a node that did not respond or reported that it cannot serve requests. */
     public void failed(String address, long nowNanos) {
         suspect(address, nowNanos);
         witness.failed();
     }
 
-    /** Somebody answered who is no node of the registry. */
+    /** Marks an address at which a server other than a registry node responded. */
     public synchronized void stranger(String address) {
         Suspicion suspicion = suspicionOf(address);
         if (!suspicion.stranger) {
@@ -169,7 +170,7 @@ public final class NodeSelector {
         leave(address);
     }
 
-    /** Whether a node may answer at any of the addresses, for all that is known. */
+    /** Returns false if every address is known to lead to a server that is not a registry node. */
     synchronized boolean mayFindNode() {
         return !ring.stream().allMatch(this::isStranger);
     }

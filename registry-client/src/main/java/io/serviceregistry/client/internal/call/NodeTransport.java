@@ -3,14 +3,14 @@ package io.serviceregistry.client.internal.call;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 
-/** Port: sends one request to one node. The real one is gRPC; the simulated one is a script. */
+/** Sends one request to one node. Implemented over gRPC, and by a scripted fake in tests. */
 public interface NodeTransport {
 
     /**
-     * Sends the request and completes within about {@code timeoutNanos}, whatever the node does: with the answer, or
-     * exceptionally with an {@link AttemptFailure}. Cancelling the future gives the attempt up. Never blocks.
+     * Sends a request without blocking. The future completes within about {@code timeoutNanos}, with the response or an
+     * {@link AttemptFailure}. Cancelling the future cancels the attempt.
      *
-     * @param address the node, "host:port"
+     * @param address the node's "host:port"
      */
     <Q, R> CompletableFuture<R> send(String address, MethodDescriptor<Q, R> method, Q request, long timeoutNanos);
 }

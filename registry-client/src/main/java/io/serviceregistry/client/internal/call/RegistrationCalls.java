@@ -14,33 +14,30 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Port: what a registration that keeps itself alive asks of the registry. The real one is {@link RegistryCalls}; the
- * simulated one is a script.
+ * The RPCs that an auto-renewed registration needs. Implemented by {@link RegistryCalls}, and by a scripted fake in tests.
  *
- * <p>No method blocks. Futures complete on any thread, and fail with
- * {@link io.serviceregistry.client.RegistryException}. Each call has a deadline of its own; a caller that wants to go
- * on for longer makes the same call again, under the same id.
+ * <p>No method blocks. Futures complete on any thread and fail with {@link io.serviceregistry.client.RegistryException}. Each call has its
+ * own deadline. To keep trying after it, repeat the call with the same request id.
  */
 public interface RegistrationCalls {
 
-    /** A new id, stamped with a registry time that is known to be fresh, or with none. */
+    /** Returns a new request id, stamped with a recently confirmed registry time, or unstamped if none is available. */
     CompletableFuture<RequestId> nextId();
 
-    /** The id will not be sent again. */
+    /** Releases a request id that will not be sent again. */
     void answered(RequestId id);
 
-    /** Registers under the id that the request carries. */
+    /** Registers an instance, using the request id that is already set in the request. */
     CompletableFuture<RegisterResponse> registerAs(RegisterRequest request);
 
-    /** Updates under the id that the request carries. */
+    /** Updates an instance, using the request id that is already set in the request. */
     CompletableFuture<UpdateResponse> updateAs(UpdateRequest request);
 
-    /** Deregisters, under an id that is set here. */
+    /** Deregisters an instance, using a new request id. */
     CompletableFuture<DeregisterResponse> deregister(DeregisterRequest.Builder request);
 
-    /** What the last attempt of any call met; empty while nodes answer. */
+    /** Returns the failure of the most recent attempt of any call, or empty if that attempt got a definitive response. */
     Optional<RegistryException> trouble();
 
-    /** One instance. */
     CompletableFuture<GetInstanceResponse> getInstance(GetInstanceRequest request);
 }

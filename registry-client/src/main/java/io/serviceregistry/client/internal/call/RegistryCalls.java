@@ -66,8 +66,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every method of the registry as a call in the types of the wire, each with what a second attempt of it could do.
- * Requests that need an id get one here; those that come with one keep it.
+ * The registry's unary RPCs with protobuf requests and responses, each classified by whether it is safe to retry. Writes that need a
+ * request id get a new one, unless the request already has one.
  *
  * <p>Thread-safe. Futures fail with {@link io.serviceregistry.client.RegistryException}.
  */
@@ -79,7 +79,7 @@ public final class RegistryCalls implements RegistrationCalls {
     private final Duration deadline;
     private final Duration attemptTimeout;
 
-    /** Calls through {@code caller}, each within {@code deadline}, each attempt within {@code attemptTimeout}. */
+    /** Limits each call to {@code deadline} and each of its attempts to {@code attemptTimeout}. */
     public RegistryCalls(Caller caller, RequestIds ids, Duration deadline, Duration attemptTimeout) {
         this.caller = caller;
         this.ids = ids;
@@ -88,7 +88,7 @@ public final class RegistryCalls implements RegistrationCalls {
         this.attemptTimeout = attemptTimeout;
     }
 
-    /** Registers under an id of its own. */
+    /** Registers an instance, using a new request id. */
     public CompletableFuture<RegisterResponse> register(RegisterRequest.Builder request) {
         return identified((id, limits) -> send(register(request.setRequestId(id).build()), limits));
     }
@@ -98,7 +98,7 @@ public final class RegistryCalls implements RegistrationCalls {
         return send(register(request), limits());
     }
 
-    /** Renews; repeating it is harmless, so it needs no id. */
+    /** Renews leases. Renewal is idempotent, so it needs no request id. */
     public CompletableFuture<RenewResponse> renew(RenewRequest request) {
         return send(
                 new Call<>(
@@ -109,12 +109,12 @@ public final class RegistryCalls implements RegistrationCalls {
                 limits());
     }
 
-    /** Updates under an id of its own. */
+    /** Updates an instance, using a new request id. */
     public CompletableFuture<UpdateResponse> update(UpdateRequest.Builder request) {
         return identified((id, limits) -> send(update(request.setRequestId(id).build()), limits));
     }
 
-    /** The result of one check. */
+    /** Reports the result of one health check. */
     public CompletableFuture<ReportCheckResponse> reportCheck(ReportCheckRequest.Builder request) {
         return identified((id, limits) -> send(
                 new Call<>(
@@ -141,7 +141,7 @@ public final class RegistryCalls implements RegistrationCalls {
                 limits));
     }
 
-    /** The instances of a service. */
+    /** Returns the instances of a service. */
     public CompletableFuture<DiscoverResponse> discover(DiscoverRequest request) {
         Call<DiscoverRequest, DiscoverResponse> call = new Call<>(
                 DiscoveryServiceGrpc.getDiscoverMethod(), request, CallKind.READ, DiscoverResponse::getHeader);
@@ -155,14 +155,12 @@ public final class RegistryCalls implements RegistrationCalls {
         return send(call.upToDateIf(answer -> isLinearizable(request.getRead())), limits());
     }
 
-    /** A page of the services of a namespace. */
     public CompletableFuture<ListServicesResponse> listServices(ListServicesRequest request) {
         Call<ListServicesRequest, ListServicesResponse> call = new Call<>(
                 DiscoveryServiceGrpc.getListServicesMethod(), request, CallKind.READ, ListServicesResponse::getHeader);
         return send(call.upToDateIf(answer -> isLinearizable(request.getRead())), limits());
     }
 
-    /** A page of the namespaces. */
     public CompletableFuture<ListNamespacesResponse> listNamespaces(ListNamespacesRequest request) {
         Call<ListNamespacesRequest, ListNamespacesResponse> call = new Call<>(
                 DiscoveryServiceGrpc.getListNamespacesMethod(),
@@ -172,13 +170,12 @@ public final class RegistryCalls implements RegistrationCalls {
         return send(call.upToDateIf(answer -> isLinearizable(request.getRead())), limits());
     }
 
-    /** The state of one node; of any node when {@code address} is null. */
+    /** Returns the status of the node at {@code address}, or of any node if it is null. */
     public CompletableFuture<StatusResponse> status(@Nullable String address) {
         Call<StatusRequest, StatusResponse> call = StampSource.statusCall();
         return send(address == null ? call : call.pinnedTo(address), limits());
     }
 
-    /** The members of the cluster. */
     public CompletableFuture<ListMembersResponse> listMembers() {
         Call<ListMembersRequest, ListMembersResponse> call = new Call<>(
                 AdminServiceGrpc.getListMembersMethod(),
@@ -188,7 +185,7 @@ public final class RegistryCalls implements RegistrationCalls {
         return send(call.upToDateIf(answer -> false), limits());
     }
 
-    /** Adds a member; doing so again does nothing. One attempt may take the whole call. */
+    /** Adds a cluster member. Idempotent. A single attempt may use the whole deadline. */
     public CompletableFuture<AddMemberResponse> addMember(AddMemberRequest request) {
         return atLength(new Call<>(
                 AdminServiceGrpc.getAddMemberMethod(),
@@ -197,7 +194,7 @@ public final class RegistryCalls implements RegistrationCalls {
                 AddMemberResponse::getHeader));
     }
 
-    /** Removes a member; not repeated once it may have been done. One attempt may take the whole call. */
+    /** Removes a cluster member. Not retried once it may have succeeded. A single attempt may use the whole deadline. */
     public CompletableFuture<RemoveMemberResponse> removeMember(RemoveMemberRequest request) {
         return atLength(new Call<>(
                 AdminServiceGrpc.getRemoveMemberMethod(),
@@ -215,7 +212,7 @@ public final class RegistryCalls implements RegistrationCalls {
                 ReplaceMemberResponse::getHeader));
     }
 
-    /** Hands leadership over; carries no id, so it is not repeated once it may have been done. */
+    /** Transfers leadership. Has no request id, so it is not retried once it may have succeeded. */
     public CompletableFuture<TransferLeadershipResponse> transferLeadership(TransferLeadershipRequest request) {
         Call<TransferLeadershipRequest, TransferLeadershipResponse> call = new Call<>(
                 AdminServiceGrpc.getTransferLeadershipMethod(),
@@ -225,13 +222,13 @@ public final class RegistryCalls implements RegistrationCalls {
         return atLength(call);
     }
 
-    /** One attempt may take the whole call: an election is slower than a write. */
+    /** Sends a call whose attempts may each use the whole deadline, because an election takes longer than a write. */
     private <Q, R> CompletableFuture<R> atLength(Call<Q, R> call) {
         CallLimits limits = limits();
         return caller.call(call, new CallLimits(limits.begunNanos(), limits.deadlineAtNanos(), deadline.toNanos()));
     }
 
-    /** Sets an override under an id of its own. */
+    /** Sets a status override, using a new request id. */
     public CompletableFuture<SetOverrideResponse> setOverride(SetOverrideRequest.Builder request) {
         return identified((id, limits) -> send(
                 new Call<>(
@@ -242,7 +239,7 @@ public final class RegistryCalls implements RegistrationCalls {
                 limits));
     }
 
-    /** Lifts an override under an id of its own. */
+    /** Clears a status override, using a new request id. */
     public CompletableFuture<ClearOverrideResponse> clearOverride(ClearOverrideRequest.Builder request) {
         return identified((id, limits) -> send(
                 new Call<>(
@@ -253,14 +250,13 @@ public final class RegistryCalls implements RegistrationCalls {
                 limits));
     }
 
-    /** A page of overrides. */
     public CompletableFuture<ListOverridesResponse> listOverrides(ListOverridesRequest request) {
         Call<ListOverridesRequest, ListOverridesResponse> call = new Call<>(
                 AdminServiceGrpc.getListOverridesMethod(), request, CallKind.READ, ListOverridesResponse::getHeader);
         return send(call.upToDateIf(answer -> isLinearizable(request.getRead())), limits());
     }
 
-    /** Ends a hold under an id of its own. */
+    /** Releases a service from self-preservation, using a new request id. */
     public CompletableFuture<ReleaseHoldResponse> releaseHold(ReleaseHoldRequest.Builder request) {
         return identified((id, limits) -> send(
                 new Call<>(
@@ -271,7 +267,7 @@ public final class RegistryCalls implements RegistrationCalls {
                 limits));
     }
 
-    /** Who this client is to the registry, and what it may do. */
+    /** Returns this client's identity and permissions, as seen by the registry. */
     public CompletableFuture<WhoAmIResponse> whoAmI() {
         Call<WhoAmIRequest, WhoAmIResponse> call = new Call<>(
                 AccessServiceGrpc.getWhoAmIMethod(),
@@ -281,7 +277,7 @@ public final class RegistryCalls implements RegistrationCalls {
         return send(call.upToDateIf(answer -> false), limits());
     }
 
-    /** Sets or replaces a grant. */
+    /** Creates or replaces an access grant. */
     public CompletableFuture<SetGrantResponse> setGrant(SetGrantRequest.Builder request) {
         return identified((id, limits) -> send(
                 new Call<>(
@@ -292,7 +288,7 @@ public final class RegistryCalls implements RegistrationCalls {
                 limits));
     }
 
-    /** Takes a grant away; a token is void with it. */
+    /** Revokes an access grant. Revoking the grant of a token invalidates the token. */
     public CompletableFuture<RevokeGrantResponse> revokeGrant(RevokeGrantRequest.Builder request) {
         return identified((id, limits) -> send(
                 new Call<>(
@@ -303,14 +299,14 @@ public final class RegistryCalls implements RegistrationCalls {
                 limits));
     }
 
-    /** A page of the grants; the first for an empty page token. */
+    /** Returns a page of access grants, the first page if the page token is empty. */
     public CompletableFuture<ListGrantsResponse> listGrants(ListGrantsRequest request) {
         Call<ListGrantsRequest, ListGrantsResponse> call = new Call<>(
                 AccessServiceGrpc.getListGrantsMethod(), request, CallKind.READ, ListGrantsResponse::getHeader);
         return send(call.upToDateIf(answer -> isLinearizable(request.getRead())), limits());
     }
 
-    /** Closes the registry, or opens it. */
+    /** Turns the enforcement of access control on or off. */
     public CompletableFuture<SetAccessModeResponse> setAccessMode(SetAccessModeRequest.Builder request) {
         return identified((id, limits) -> send(
                 new Call<>(
@@ -321,7 +317,7 @@ public final class RegistryCalls implements RegistrationCalls {
                 limits));
     }
 
-    /** Who lacks a right at the node of an address, "host:port": each node knows its own callers. */
+    /** Lists the callers that lacked a permission at the node at "host:port". Each node tracks only its own callers. */
     public CompletableFuture<ListMissingRightsResponse> listMissingRights(String address) {
         Call<ListMissingRightsRequest, ListMissingRightsResponse> call = new Call<>(
                 AccessServiceGrpc.getListMissingRightsMethod(),
@@ -331,7 +327,7 @@ public final class RegistryCalls implements RegistrationCalls {
         return send(call.upToDateIf(answer -> false).pinnedTo(address), limits());
     }
 
-    /** Who changed the instances of a service, and why. */
+    /** Returns a page of a service's change history, with the caller and the reason of each change. */
     public CompletableFuture<ListHistoryResponse> listHistory(ListHistoryRequest request) {
         Call<ListHistoryRequest, ListHistoryResponse> call = new Call<>(
                 AccessServiceGrpc.getListHistoryMethod(), request, CallKind.READ, ListHistoryResponse::getHeader);
@@ -358,7 +354,7 @@ public final class RegistryCalls implements RegistrationCalls {
     }
 
     private <R> CompletableFuture<R> identified(Identified<R> request) {
-        CallLimits limits = limits(); // the deadline covers the learning of the registry time
+        CallLimits limits = limits(); // the deadline includes fetching the registry time
         return stamps.stamp(limits).thenCompose(stampMillis -> {
             RequestId id = ids.next(stampMillis);
             return request.send(id, limits).whenComplete((answer, error) -> ids.answered(id));

@@ -4,16 +4,17 @@ import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The highest registry time seen in any header of the current cluster, and when a node that is up to date last confirmed it.
+ * Tracks the highest registry time (the cluster's replicated clock) in any response header of the current cluster, and when an up-to-date
+ * node last confirmed it.
  *
- * <p>New requests are stamped with it. A stamp that is much too old would make the registry refuse the request as too
- * old to be judged, so knowledge that nobody has confirmed for a minute counts as none.
+ * <p>New request ids are stamped with this time. The registry rejects a request whose stamp is too old for deduplication, so a time that
+ * has not been confirmed for a minute is treated as unknown.
  *
  * <p>Thread-safe.
  */
 public final class RegistryTime {
 
-    /** Far below the ten minutes for which outcomes are kept, far above the time between two renewals. */
+    /** How long a confirmed time stays usable: far below the ten-minute deduplication window, far above the renewal interval. */
     private static final long FRESH_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
@@ -22,9 +23,9 @@ public final class RegistryTime {
     private boolean confirmed;
 
     /**
-     * A header was seen.
+     * Records the registry time in a response header.
      *
-     * @param upToDate whether the node that answered was certainly up to date
+     * @param upToDate whether the responding node was certainly up to date
      */
     public synchronized void observe(ResponseHeader header, boolean upToDate, long nowNanos) {
         ClusterIdentity answering = ClusterIdentity.of(header);
@@ -40,12 +41,12 @@ public final class RegistryTime {
         }
     }
 
-    /** Whether a request may be stamped without asking a node first. */
+    /** Returns true if a request can be stamped without first querying a node for the registry time. */
     public synchronized boolean isFresh(long nowNanos) {
         return confirmed && nowNanos - confirmedAtNanos < FRESH_NANOS;
     }
 
-    /** The stamp for a new request; 0, "none known", when the knowledge is not fresh. */
+    /** Returns the timestamp for a new request, or 0 (unknown) if the registry time was not confirmed recently. */
     public synchronized long stampMillis(long nowNanos) {
         return isFresh(nowNanos) ? highestMillis : 0;
     }

@@ -4,11 +4,11 @@ import io.serviceregistry.proto.v1.RequestId;
 import java.util.TreeSet;
 
 /**
- * Numbers the mutating requests of one client and knows which of them are still unanswered, so that the registry can
- * forget the outcomes of the others.
+ * Allocates the request ids of one client's writes and tracks the pending ones, so that the registry can drop the deduplication records of
+ * the others.
  *
- * <p>Every id given out must be handed back through {@link #answered} once nobody will send it again, or the registry
- * keeps every later outcome for its full ten minutes.
+ * <p>Every id must be released with {@link #answered} once it will not be sent again. Otherwise the registry retains the result of every
+ * later request for the full ten minutes.
  *
  * <p>Thread-safe.
  */
@@ -22,12 +22,12 @@ public final class RequestIds {
         this.clientId = clientId;
     }
 
-    /** The client's part of every id. */
+    /** Returns the client id that is part of every request id. */
     public String clientId() {
         return clientId;
     }
 
-    /** A new id, to be the same on every attempt of one request. */
+    /** Returns a new request id, which must be used for every attempt of one request. */
     public synchronized RequestId next(long issuedAtMillis) {
         long sequence = ++lastSequence;
         unanswered.add(sequence);
@@ -39,12 +39,12 @@ public final class RequestIds {
                 .build();
     }
 
-    /** The request was answered, or given up for good: no attempt of it will be sent from now on. */
+    /** Releases the id of a request that completed or was abandoned. The id must not be sent again. */
     public synchronized void answered(RequestId id) {
         unanswered.remove(id.getSequence());
     }
 
-    /** The number of requests that may still be sent. */
+    /** Returns the number of request ids that have not been released. */
     public synchronized int unansweredCount() {
         return unanswered.size();
     }

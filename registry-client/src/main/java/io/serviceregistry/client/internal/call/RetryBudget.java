@@ -1,21 +1,20 @@
 package io.serviceregistry.client.internal.call;
 
 /**
- * Paces the retries of one client, so that a struggling cluster gets the same load again at most a little above the
- * load it was given: a bucket of tokens that fills by time and by calls, one token a retry. A call's first retry needs
- * none.
+ * A token bucket that limits the retry rate of one client, so that retries add little load to a struggling cluster. Tokens accrue over time
+ * and with each call. Every retry of a call except the first costs one token.
  *
- * <p>An empty bucket delays a retry rather than forbidding it: during a change of leader every call in flight fails at
- * once, and all of them should work out before their deadlines.
+ * <p>An empty bucket delays a retry instead of rejecting it: a leader change fails all calls in flight at once, and they should still
+ * succeed before their deadlines.
  *
  * <p>Thread-safe.
  */
 public final class RetryBudget {
 
-    private static final double CAPACITY = 100; // what a change of leader may cost at once
+    private static final double CAPACITY = 100; // burst of retries allowed for a leader change
     private static final double PER_CALL =
-            0.2; // in the long run retries add at most a fifth to the load of a busy client
-    private static final double PER_SECOND = 20; // and a quiet client may always try
+            0.2; // retries add at most 20% to a busy client's load
+    private static final double PER_SECOND = 20; // lets an idle client retry too
     private static final double NANOS_PER_SECOND = 1e9;
 
     private double tokens = CAPACITY;
@@ -25,12 +24,12 @@ public final class RetryBudget {
         this.filledAtNanos = nowNanos;
     }
 
-    /** A call began. */
+    /** Adds the tokens earned by a new call. */
     public synchronized void called() {
         tokens = Math.min(CAPACITY, tokens + PER_CALL);
     }
 
-    /** Takes a token and answers how long to wait until it is there; 0 when it is there now. */
+    /** Reserves a token and returns the nanoseconds until it is available, or 0 if it is available now. */
     public synchronized long take(long nowNanos) {
         double elapsed = Math.max(0, nowNanos - filledAtNanos) / NANOS_PER_SECOND;
         filledAtNanos = nowNanos;
@@ -38,7 +37,7 @@ public final class RetryBudget {
         return tokens >= 0 ? 0 : (long) (-tokens / PER_SECOND * NANOS_PER_SECOND);
     }
 
-    /** Gives a token back that was taken for a retry that will not happen. */
+    /** Refunds a token that was reserved for a retry that will not happen. */
     public synchronized void giveBack() {
         tokens = Math.min(CAPACITY, tokens + 1);
     }

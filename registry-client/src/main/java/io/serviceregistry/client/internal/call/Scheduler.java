@@ -1,19 +1,19 @@
 package io.serviceregistry.client.internal.call;
 
 /**
- * Port: time and a thread. The real one is a single daemon thread; the simulated one is moved by hand.
+ * A clock and a single-threaded task executor. Production code uses a daemon thread, and tests advance the time manually.
  *
- * <p>Tasks run one at a time, in the order they become due. What a task throws is logged and harms no other task. After
- * the scheduler has stopped, tasks are dropped.
+ * <p>Tasks run one at a time, in order of their due time. An exception from a task is logged and does not affect other tasks. Tasks are
+ * dropped once the scheduler has stopped.
  */
 public interface Scheduler {
 
-    /** Monotonic time; differences have a meaning, values have none. */
+    /** Returns the monotonic time in nanoseconds. Only differences between values are meaningful. */
     long nowNanos();
 
-    /** Runs the task soon, after those already waiting. Never runs it before returning. */
+    /** Queues a task behind those that are already due. Never runs it inline. */
     void execute(Runnable task);
 
-    /** Runs the task once so many nanoseconds have passed. */
+    /** Runs a task after the given delay. */
     void schedule(long delayNanos, Runnable task);
 }

@@ -8,18 +8,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stamps new requests with registry time, and asks a node for it when it is not known freshly: before the first write,
- * and after a long silence. One question is asked at a time, for all writes that wait for it.
+ * Provides the registry time with which new request ids are stamped. If no recent time is known, as before the first write or after a long
+ * idle period, it queries a node. Concurrent writes share one query.
  *
- * <p>When nobody answers, requests go out without a stamp: the registry then keeps its exactly-once promise for ten
- * minutes from the first attempt.
+ * <p>If no node responds, requests are sent unstamped. The registry then deduplicates them for ten minutes from the first attempt.
  *
  * <p>Thread-safe.
  */
 final class StampSource {
 
     private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(3);
-    /** A node answers for its own state without asking others, so a slow answer is a hanging node. */
+    /** Timeout of one Status attempt. A node serves Status locally, so a slow response indicates a hung node. */
     private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Caller caller;
@@ -29,7 +28,7 @@ final class StampSource {
         this.caller = caller;
     }
 
-    /** The stamp for a request; completes well before the limits of the request do, and never exceptionally. */
+    /** Returns the timestamp for a request. The future completes well before the request's deadline and never fails. */
     CompletableFuture<Long> stamp(CallLimits limits) {
         long now = caller.nowNanos();
         if (caller.registryTime().isFresh(now)) {
@@ -38,7 +37,7 @@ final class StampSource {
         return ask(limits, now).handle((answer, error) -> caller.registryTime().stampMillis(caller.nowNanos()));
     }
 
-    /** Asks a node for its state; only one that has caught up proves the registry time. */
+    /** Returns a Status call. Its response confirms the registry time only if the node is ready. */
     static Call<StatusRequest, StatusResponse> statusCall() {
         return new Call<StatusRequest, StatusResponse>(
                         AdminServiceGrpc.getStatusMethod(),
@@ -50,7 +49,7 @@ final class StampSource {
 
     private synchronized CompletableFuture<StatusResponse> ask(CallLimits limits, long nowNanos) {
         if (asking == null || asking.isDone()) {
-            // Half of the call's time at most: the other half belongs to the call.
+            // Use at most half of the remaining time, and leave the rest for the write itself.
             long span = Math.min(LONGEST_NANOS, Math.max(1, (limits.deadlineAtNanos() - nowNanos) / 2));
             long attempt = Math.min(Math.min(ATTEMPT_NANOS, limits.attemptNanos()), Math.max(1, span / 2));
             asking = caller.call(statusCall().fromUpToDateOnly(), new CallLimits(nowNanos, nowNanos + span, attempt));

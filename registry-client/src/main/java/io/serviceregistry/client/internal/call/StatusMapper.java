@@ -40,14 +40,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The one table from what a node says to what the caller is told. */
+/** Converts gRPC errors to the client's public exceptions, and classifies them for retries. */
 public final class StatusMapper {
 
     private static final String DOMAIN = "registry";
     private static final String OUTCOME = "outcome";
     private static final String NOT_APPLIED = "not_applied";
 
-    /** Another attempt may meet another node, another leader, or better times. */
+    /** Errors after which a retry may succeed, on another node, under another leader or at a later time. */
     private static final Set<ErrorReason> TRANSIENT = EnumSet.of(
             ErrorReason.TOO_MANY_REQUESTS_REMEMBERED,
             ErrorReason.DEADLINE_PASSED,
@@ -66,8 +66,8 @@ public final class StatusMapper {
             ErrorReason.UNREACHABLE);
 
     /**
-     * The answer speaks for the request, whichever of its attempts it answers: no other attempt was or will be applied.
-     * A refusal of the caller does not: it is judged before a remembered outcome, and he may have had the right a moment ago.
+     * Errors that are the final result of the whole request: no other attempt of it was or will be applied. Access errors are excluded,
+     * because authorization precedes deduplication and an earlier attempt may still have been permitted.
      */
     private static final Set<ErrorReason> DECIDED = EnumSet.of(
             ErrorReason.INVALID_FIELD,
@@ -90,7 +90,7 @@ public final class StatusMapper {
             ErrorReason.PROBE_REFUSED,
             ErrorReason.FEATURE_LEVEL_TOO_LOW);
 
-    /** The node itself is in trouble, whatever the request. */
+    /** Errors which indicate that the node is unhealthy, regardless of the request. */
     private static final Set<ErrorReason> NODE_IN_TROUBLE = EnumSet.of(
             ErrorReason.UNREACHABLE,
             ErrorReason.NOT_READY,
@@ -98,7 +98,7 @@ public final class StatusMapper {
             ErrorReason.STOPPING,
             ErrorReason.NO_QUORUM);
 
-    /** What the node says of itself; another node may say otherwise at once. */
+    /** Errors that describe only the responding node, so that another node may be tried immediately. */
     private static final Set<ErrorReason> ONE_NODES_VIEW = EnumSet.of(
             ErrorReason.NO_LEADER,
             ErrorReason.NOT_READY,
@@ -110,7 +110,7 @@ public final class StatusMapper {
 
     private StatusMapper() {}
 
-    /** What a failed attempt means for its caller. */
+    /** Converts a failed attempt to a public exception, whose message starts with {@code context}. */
     public static RegistryException toException(AttemptFailure failure, CallKind kind, String context) {
         Optional<ErrorInfo> info = errorInfo(failure);
         ErrorReason reason = info.map(given -> reasonNamed(given.getReason())).orElseGet(() -> reasonOf(failure));
@@ -123,7 +123,7 @@ public final class StatusMapper {
         return exception(details, context + ": " + text, failure);
     }
 
-    /** The exception of a reason. */
+    /** Creates the exception subclass for an error reason. */
     static RegistryException exception(ErrorDetails details, String message, @Nullable Throwable cause) {
         return switch (details.reason()) {
             case INVALID_FIELD, REQUEST_ID_REUSED, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE, PROBE_REFUSED ->
@@ -171,7 +171,7 @@ public final class StatusMapper {
         };
     }
 
-    /** The refusal of a renewal, of which the answers in a stream give the reason alone. */
+    /** Creates the exception for a renewal that access control denied. Responses on the renewal stream carry only the reason. */
     public static AccessRefusedException renewalRefused(String node, ErrorReason reason) {
         ErrorDetails details = new ErrorDetails(reason, Outcome.NOT_APPLIED, false, Map.of());
         String context = "KeepAlive at " + node;
@@ -180,13 +180,13 @@ public final class StatusMapper {
                 : new PermissionDeniedException(context + ": the caller lacks REGISTER on the service", details, null);
     }
 
-    /** What becomes of a call when this library itself failed in the middle: nobody knows. */
+    /** Wraps an unexpected exception from this library itself. The outcome of the call is indeterminate. */
     public static RegistryException defect(Throwable cause) {
         ErrorDetails details = new ErrorDetails(ErrorReason.UNRECOGNIZED, Outcome.INDETERMINATE, false, Map.of());
         return exception(details, "the client failed: " + cause, cause);
     }
 
-    /** How long the node asks to be left alone; zero when it does not ask. */
+    /** Returns the retry delay that the node requested, or zero if it requested none. */
     public static Duration retryDelay(AttemptFailure failure) {
         return detail(failure, RetryInfo.class)
                 .map(RetryInfo::getRetryDelay)
@@ -195,24 +195,24 @@ public final class StatusMapper {
                 .orElse(Duration.ZERO);
     }
 
-    /** Whether the answer speaks for the whole request and not only for the attempt it answers. */
+    /** Returns true if the error is the final result of the whole request, not only of one attempt. */
     public static boolean isDecided(RegistryException error) {
         return DECIDED.contains(error.reason());
     }
 
-    /** Whether other calls should rather go elsewhere for a while. */
+    /** Returns true if other calls should avoid the node for a while. */
     public static boolean isNodeInTrouble(RegistryException error) {
         return NODE_IN_TROUBLE.contains(error.reason());
     }
 
-    /** Whether the time the node asks for is only for those who have nobody else to ask. */
+    /** Returns true if the error describes only the responding node. Its retry delay then applies only if no other node is left. */
     public static boolean isOneNodesView(RegistryException error) {
         return ONE_NODES_VIEW.contains(error.reason());
     }
 
     /**
-     * Whether whoever answered is no node of the registry, such as a node's port for HTTP or for its peers: every node has had every
-     * method from the first release on, except those of rights, ReportCheck and ReplaceMember.
+     * Returns true if the responding server is not a node's gRPC API but, for example, its HTTP or peer port. UNIMPLEMENTED indicates this
+     * too, except for the RPCs added after the first release: access control, ReportCheck and ReplaceMember.
      */
     public static boolean isStranger(AttemptFailure failure) {
         if (errorInfo(failure).isPresent()) {
@@ -220,7 +220,7 @@ public final class StatusMapper {
         }
         return switch (failure.status().getCode()) {
             case UNIMPLEMENTED -> !knowsNoRights(failure) && !knowsNoReports(failure) && !lacksReplaceMember(failure);
-            case UNAVAILABLE -> false; // says a proxy whose node is away
+            case UNAVAILABLE -> false; // sent by a proxy whose node is unreachable
             default -> saysHttpStatus(failure) || speaksNoHttp2(failure);
         };
     }
@@ -237,18 +237,18 @@ public final class StatusMapper {
         return lacks(failure, AdminServiceGrpc.getReplaceMemberMethod().getFullMethodName());
     }
 
-    /** gRPC names the method that a server lacks. */
+    /** Returns true if the server does not implement the named service or method. gRPC puts the name in the description. */
     private static boolean lacks(AttemptFailure failure, String name) {
         return failure.status().getCode() == Status.Code.UNIMPLEMENTED
                 && description(failure).contains(name);
     }
 
-    /** gRPC has these words where an answer has no status of its own. */
+    /** Detects an HTTP response without a gRPC status, by the text of gRPC's error. */
     private static boolean saysHttpStatus(AttemptFailure failure) {
         return description(failure).startsWith("HTTP status code ");
     }
 
-    /** Netty has these words for what a server of HTTP/1 or of TLS says first. */
+    /** Detects an HTTP/1 or TLS server, by the text of Netty's error for its first bytes. */
     private static boolean speaksNoHttp2(AttemptFailure failure) {
         Throwable cause = failure.status().getCause();
         return cause != null && String.valueOf(cause.getMessage()).startsWith("First received frame was not SETTINGS");
@@ -276,7 +276,7 @@ public final class StatusMapper {
                 : FailureText.of(failure.status());
     }
 
-    /** Whether no answer came before the attempt's time was up. */
+    /** Returns true if the attempt timed out without a response. */
     static boolean isSilence(AttemptFailure failure) {
         return failure.status().getCode() == Status.Code.DEADLINE_EXCEEDED
                 && errorInfo(failure).isEmpty();
@@ -286,7 +286,7 @@ public final class StatusMapper {
         if (reason != ErrorReason.UNRECOGNIZED) {
             return TRANSIENT.contains(reason);
         }
-        // A reason newer than this library: the gRPC code still tells the class of the error.
+        // The reason is newer than this library, so classify the error by its gRPC code.
         return switch (failure.status().getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED -> true;
             default -> false;
@@ -302,7 +302,7 @@ public final class StatusMapper {
             boolean notApplied = NOT_APPLIED.equals(particulars.get(OUTCOME));
             return notApplied || DECIDED.contains(reason) ? Outcome.NOT_APPLIED : Outcome.INDETERMINATE;
         }
-        // Without a word from the registry itself, only refusals that come before any work are certain.
+        // Without the registry's error details, only rejections that precede any work are certainly not applied.
         return switch (failure.status().getCode()) {
             case INVALID_ARGUMENT, UNIMPLEMENTED, UNAUTHENTICATED, PERMISSION_DENIED -> Outcome.NOT_APPLIED;
             default -> Outcome.INDETERMINATE;
@@ -323,12 +323,12 @@ public final class StatusMapper {
             return ErrorReason.UNREACHABLE;
         }
         return switch (failure.status().getCode()) {
-            // INTERNAL and UNKNOWN are what gRPC makes of broken streams and of a node that failed in the middle.
+            // gRPC reports broken streams and nodes that fail during a call as INTERNAL or UNKNOWN.
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, INTERNAL, UNKNOWN -> ErrorReason.UNREACHABLE;
             case RESOURCE_EXHAUSTED -> ErrorReason.OVERLOADED;
             case UNAUTHENTICATED -> ErrorReason.UNAUTHENTICATED;
             case PERMISSION_DENIED -> ErrorReason.PERMISSION_DENIED;
-            case UNIMPLEMENTED -> ErrorReason.FEATURE_LEVEL_TOO_LOW; // of no stranger
+            case UNIMPLEMENTED -> ErrorReason.FEATURE_LEVEL_TOO_LOW; // an older node
 
             default -> ErrorReason.UNRECOGNIZED;
         };
@@ -348,7 +348,7 @@ public final class StatusMapper {
                 try {
                     return Optional.of(any.unpack(type));
                 } catch (InvalidProtocolBufferException e) {
-                    return Optional.empty(); // a detail that cannot be read is a detail that was not given
+                    return Optional.empty(); // treat an unparsable detail as absent
                 }
             }
         }

@@ -1,8 +1,8 @@
 /**
- * One call and its attempts: which node, how long, whether again, and what to tell the caller in the end.
+ * Unary calls: node selection, timeouts, retries and the mapping of errors to exceptions.
  *
- * <p>Time, chance and threads come in through {@link io.serviceregistry.client.internal.call.Scheduler}, a seed, and
- * {@link io.serviceregistry.client.internal.call.NodeTransport}; nothing here knows a socket.
+ * <p>The clock, threads, randomness and network are injected through {@link io.serviceregistry.client.internal.call.Scheduler}, a seed and
+ * {@link io.serviceregistry.client.internal.call.NodeTransport}. This package opens no sockets.
  */
 @NullMarked
 package io.serviceregistry.client.internal.call;

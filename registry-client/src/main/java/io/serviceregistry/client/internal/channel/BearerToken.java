@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the present token on each call, once its connection is known to keep a secret. Thread-safe. */
+/** Adds the current bearer token to each call, provided that the connection uses TLS or loopback. Thread-safe. */
 public final class BearerToken {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -34,22 +34,22 @@ public final class BearerToken {
         this.blocks = blocks;
     }
 
-    /** From a supplier that does not block. */
+    /** Creates a token from a supplier, which must not block. */
     public static BearerToken of(Supplier<String> source) {
         return new BearerToken(source, false);
     }
 
-    /** From a file, which must hold one now. */
+    /** Creates a token from a file, which must already contain a token. */
     public static BearerToken in(Path file) {
         return new BearerToken(new TokenFile(file), true);
     }
 
-    /** Grows before another token than the last is sent. */
+    /** Returns the number of token changes. It is incremented before the new token is first sent. */
     long changes() {
         return changes.get();
     }
 
-    /** For the channel to a node. */
+    /** Returns the interceptor that adds the token to calls to the given node. */
     ClientInterceptor to(NodeAddress node) {
         return new ToNode(node.isLoopback());
     }
@@ -59,7 +59,7 @@ public final class BearerToken {
         try {
             token = TokenText.findIn(source.get());
         } catch (RuntimeException e) {
-            // Without its message, which may quote the token.
+            // Omit the exception's message, which may contain the token.
             call.fail(Status.UNAUTHENTICATED.withDescription(
                     "the supplier of the token threw " + e.getClass().getName()));
             return;
@@ -101,7 +101,9 @@ public final class BearerToken {
             }
         }
 
-        /** Both the name and the socket: a proxy on this machine carries it further. */
+        /**
+         * Returns true if both the host name and the socket are loopback. The socket alone could lead to a local proxy for a remote host.
+         */
         private boolean staysHere(RequestInfo request) {
             return namedLoopback
                     && request.getTransportAttrs().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** {@link MemberSource} over gRPC. Thread-safe. */
+/** Lists cluster members and identifies nodes over gRPC. Thread-safe. */
 public final class GrpcMemberSource implements MemberSource {
 
     private static final long GREETING_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -23,7 +23,7 @@ public final class GrpcMemberSource implements MemberSource {
     private final NodeChannels channels;
     private final Executor blocking;
 
-    /** Asks by {@code calls} and {@code channels}; {@code blocking} has threads that may wait for a name to be resolved. */
+    /** Creates a source that resolves host names on the {@code blocking} executor. */
     public GrpcMemberSource(RegistryCalls calls, NodeChannels channels, Executor blocking) {
         this.calls = calls;
         this.channels = channels;
@@ -46,7 +46,7 @@ public final class GrpcMemberSource implements MemberSource {
                             GREETING_NANOS))
                     .thenApply(StatusResponse::getHeader);
         } catch (RuntimeException | Error e) {
-            return CompletableFuture.failedFuture(e); // closed, or without a thread at this moment
+            return CompletableFuture.failedFuture(e); // the client is closed, or no thread is available
         }
     }
 
@@ -55,7 +55,7 @@ public final class GrpcMemberSource implements MemberSource {
         channels.giveUpExcept(addresses);
     }
 
-    /** gRPC itself would warn of a name that means nothing here, again and again, for as long as there is a channel to it. */
+    /** Throws if the host cannot be resolved. With a channel to such a host, gRPC would log warnings for as long as the channel exists. */
     private static void requireResolvable(String address) {
         String host = NodeAddress.of(address).host();
         try {

@@ -37,12 +37,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One {@code KeepAlive} stream for each node in use. Which stream is a node's current one is known on the scheduler's
- * thread only; what comes from one that was given up is dropped there.
+ * Maintains one {@code KeepAlive} stream for each node in use. The current stream of a node is tracked on the scheduler's thread only,
+ * where responses from abandoned streams are dropped.
  *
- * <p>A node that retires a connection, for its age, cuts its streams some time later. Renewals go on over such a connection, and
- * over a successor too, until the successor has renewed: a handshake takes a starved process seconds, a full node refuses the calls of a
- * new connection, and no lease is to wait for either. A renewal that arrives twice does no harm.
+ * <p>A node that sends GOAWAY on an old connection closes its streams some time later. Until a successor stream has renewed successfully,
+ * renewals are sent on both streams: a handshake can take seconds in a CPU-starved process, a node at its connection limit rejects calls on
+ * new connections, and leases must not wait for either. Duplicate renewals are harmless.
  */
 public final class GrpcRenewalStreams implements RenewalStreams {
 
@@ -55,14 +55,14 @@ public final class GrpcRenewalStreams implements RenewalStreams {
     private final Set<ManagedChannel> followed = new HashSet<>();
     private @Nullable LeaseKeeper keeper;
 
-    /** Streams over {@code channels}; {@code headers} hears the header of every answer and its node's address. */
+    /** Creates streams over {@code channels}. {@code headers} receives the node address and the header of every response. */
     public GrpcRenewalStreams(NodeChannels channels, Scheduler scheduler, BiConsumer<String, ResponseHeader> headers) {
         this.channels = channels;
         this.scheduler = scheduler;
         this.headers = headers;
     }
 
-    /** Whom to tell; called once, before anything is sent. */
+    /** Sets the receiver of renewal results. Must be called once, before anything is sent. */
     public void deliverTo(LeaseKeeper keeper) {
         this.keeper = keeper;
     }
@@ -70,7 +70,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
     @Override
     public void send(String node, long correlationId, List<Long> leaseIds) {
         NodeStream stream = streams.computeIfAbsent(node, this::open);
-        if (stream != null) { // else closed: nobody waits for an answer any more
+        if (stream != null) { // null if the client is closed
             stream.send(KeepAliveRequest.newBuilder()
                     .setCorrelationId(correlationId)
                     .addAllLeaseIds(leaseIds)
@@ -97,7 +97,10 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         return stream;
     }
 
-    /** gRPC shows a GOAWAY by this alone: the channel leaves READY while its streams go on. It forgets no listener before that. */
+    /**
+     * Detects a GOAWAY, which gRPC exposes only as the channel leaving READY while its streams continue. Registers one listener per
+     * channel, because gRPC retains listeners until the state changes.
+     */
     private void follow(String node, ManagedChannel channel) {
         if (followed.add(channel)) {
             channel.notifyWhenStateChanged(
@@ -110,7 +113,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         NodeStream stream = streams.get(node);
         if (stream != null && stream.answered) {
             stream.retired = true;
-            channel.getState(true); // connects
+            channel.getState(true); // starts a new connection
         }
     }
 
@@ -123,10 +126,10 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         private final ManagedChannel channel;
         private @Nullable ClientCallStreamObserver<KeepAliveRequest> requests;
         private final Set<Long> unanswered = new LinkedHashSet<>();
-        private @Nullable NodeStream successor; // on trial
+        private @Nullable NodeStream successor; // has not renewed successfully yet
         private boolean answered;
-        private boolean retired; // its connection takes no new streams
-        private boolean succeeded; // asks no more; what the node still answers counts
+        private boolean retired; // its connection accepts no new streams
+        private boolean succeeded; // sends no more requests, but late responses still count
 
         NodeStream(String node, ManagedChannel channel) {
             this.node = node;
@@ -161,7 +164,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
             }
         }
 
-        /** The current stream, while this one is on trial as its successor. */
+        /** Returns the node's current stream if this stream is its pending successor, or null otherwise. */
         private @Nullable NodeStream predecessor() {
             NodeStream current = streams.get(node);
             return current != null && current.successor == this ? current : null;
@@ -192,10 +195,10 @@ public final class GrpcRenewalStreams implements RenewalStreams {
             scheduler.execute(() -> {
                 NodeStream former = predecessor();
                 if (former != null) {
-                    former.successor = null; // the next renewal tries another
+                    former.successor = null; // the next renewal opens another successor
                 } else if (succeeded && keeper != null) {
                     for (long correlationId : unanswered) {
-                        keeper.refused(node, correlationId); // else its silence would be held against the successor
+                        keeper.refused(node, correlationId); // or its timeout would reset the successor
                     }
                 } else if (streams.remove(node, this) && keeper != null) {
                     dropSuccessor();

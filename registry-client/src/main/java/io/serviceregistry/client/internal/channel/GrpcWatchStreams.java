@@ -16,18 +16,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link WatchStreams} over gRPC. A response is asked for when the one before was taken: what a busy application does not take
- * stays at the node, which knows how to bound it.
+ * Opens watch streams over gRPC. The next response is requested only after the previous one was processed, so the backlog of a slow client
+ * stays on the node, which limits it.
  */
 public final class GrpcWatchStreams implements WatchStreams {
 
-    /** A connection that is well takes a stream at once; one taken for full by mistake costs another connection. */
+    /** Time after which a connection that has not started a stream is considered full. A false positive costs one extra connection. */
     private static final long HELD_BACK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final WatchConnections connections;
     private final Scheduler scheduler;
 
-    /** Streams over connections of their own. */
+    /** Creates streams that use dedicated connections. */
     public GrpcWatchStreams(NodeChannels channels, Scheduler scheduler) {
         this.connections = new WatchConnections(channels);
         this.scheduler = scheduler;
@@ -40,12 +40,12 @@ public final class GrpcWatchStreams implements WatchStreams {
         return stream;
     }
 
-    /** One stream, for which a place is looked for until it has one. Of the scheduler's thread. */
+    /** One watch stream, which moves between connections until one has a free slot. Confined to the scheduler's thread. */
     private final class NodeStream implements Stream {
         private final String node;
         private final WatchRequest request;
         private final Reader reader;
-        private @Nullable Exchange current; // null once it has ended
+        private @Nullable Exchange current; // null once the stream is closed
 
         NodeStream(String node, WatchRequest request, Reader reader) {
             this.node = node;
@@ -108,7 +108,7 @@ public final class GrpcWatchStreams implements WatchStreams {
         }
     }
 
-    /** The stream on one connection. What comes from one that is not the stream's current one is dropped. */
+    /** One gRPC call of a watch stream on one connection. Its events are dropped unless it is the stream's current call. */
     private final class Exchange implements ClientResponseObserver<WatchRequest, WatchResponse> {
         private final NodeStream stream;
         private final Connection connection;

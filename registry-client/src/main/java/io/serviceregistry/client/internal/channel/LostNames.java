@@ -14,24 +14,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Nodes whose host cannot be looked up: the log has a line when that begins, and one when it is over.
+ * Tracks nodes whose host name cannot be resolved. Logs once when resolution starts to fail and once when it recovers.
  *
- * <p>gRPC would warn at every attempt, with a stack trace, and past the log of the application. So it is told of an address that leads
- * nowhere: calls fail at once all the same, and each of them has the host looked up again. Thread-safe.
+ * <p>gRPC would log a warning with a stack trace on every attempt, bypassing the application's logger. It is therefore given an unresolved
+ * placeholder address: calls still fail fast, and each call triggers a new lookup. Thread-safe.
  */
 final class LostNames {
 
     private static final Logger log = LoggerFactory.getLogger(LostNames.class);
 
-    /** No number belongs to it, so no connection is even begun. */
+    /** A placeholder without an IP address, so that no connection is ever attempted. */
     private static final List<EquivalentAddressGroup> NOWHERE =
             List.of(new EquivalentAddressGroup(InetSocketAddress.createUnresolved("nowhere.invalid", 1)));
 
-    private static final int MAX_NAMES = 256; // they come from the wire as well
+    private static final int MAX_NAMES = 256; // bounds the names taken from responses
 
     private final Map<String, Status> lost = new ConcurrentHashMap<>();
 
-    /** The same resolvers for a node, whose failures end here. */
+    /** Wraps the name resolvers of a node so that their failures are recorded here instead of being reported to gRPC. */
     NameResolver.Factory keptFrom(NameResolver.Factory resolvers, NodeAddress node) {
         return new NameResolver.Factory() {
             @Override
@@ -46,7 +46,7 @@ final class LostNames {
         };
     }
 
-    /** Why a call failed: what looking the host up came to, where that is the reason. */
+    /** Returns the recorded lookup failure if an unresolved host caused {@code status}, or else {@code status} itself. */
     Status explained(Status status, String address) {
         return status.getCause() instanceof UnresolvedAddressException
                 ? lost.getOrDefault(NodeAddress.of(address).toString(), status)

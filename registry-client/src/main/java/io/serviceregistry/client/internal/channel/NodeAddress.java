@@ -6,13 +6,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a node takes calls: {@code host:port}, an IPv6 address in brackets, with its zone where it has one, such as
- * {@code [fe80::1%eth0]:7401}.
+ * A node's gRPC address, {@code host:port}. An IPv6 address is in brackets and may have a zone id: {@code [fe80::1%eth0]:7401}.
  *
- * <p>{@link java.net.URI}, by which gRPC reads addresses, would not do: it knows no host in {@code registry_n1:7401}, as container
- * runtimes name them.
+ * <p>{@link java.net.URI}, which gRPC uses to parse addresses, is not suitable: it rejects container host names such as
+ * {@code registry_n1:7401}.
  *
- * @param host without brackets
+ * @param host the host, without brackets
  */
 public record NodeAddress(String host, int port) {
 
@@ -20,9 +19,9 @@ public record NodeAddress(String host, int port) {
             Pattern.compile("(?:\\[([0-9a-fA-F:.]+(?:%[^\\s:/\\[\\]]+)?)]|([^\\s:/]+)):(\\d{1,5})");
 
     /**
-     * Reads an address.
+     * Parses an address.
      *
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException if the text is not {@code host:port}
      */
     public static NodeAddress of(String text) {
         Matcher form = FORM.matcher(text);
@@ -34,17 +33,17 @@ public record NodeAddress(String host, int port) {
         return new NodeAddress(form.group(1) == null ? form.group(2) : form.group(1), Integer.parseInt(form.group(3)));
     }
 
-    /** As a request names it: a zone means something on this machine alone, so it stays here (RFC 6874, section 4). */
+    /** Returns the HTTP/2 authority. It omits the IPv6 zone id, which is meaningful only locally (RFC 6874, section 4). */
     String authority() {
         return new NodeAddress(hostWithoutZone(), port).toString();
     }
 
-    /** As a certificate names it: without a zone, and without the dot that ends an absolute name. */
+    /** Returns the host as it appears in a certificate: without an IPv6 zone id or a trailing dot. */
     String certifiedHost() {
         return hostWithoutZone().replaceFirst("\\.$", "");
     }
 
-    /** Whether it names this machine's loopback, without a look-up. */
+    /** Returns true if the host is localhost or a loopback address. Performs no DNS lookup. */
     boolean isLoopback() {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(hostWithoutZone());
         return literal == null ? certifiedHost().equalsIgnoreCase("localhost") : literal.isLoopbackAddress();

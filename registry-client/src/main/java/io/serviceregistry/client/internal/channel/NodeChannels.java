@@ -30,24 +30,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One channel for each node, opened when first needed, for calls and renewals, and others for what must not be in their way;
- * {@link NodeTransport} over gRPC.
+ * Owns the gRPC channels to the nodes and sends unary calls over them. Each node has one lazily opened channel for calls and renewals, and
+ * may have dedicated channels for traffic that must not delay them.
  *
- * <p>Calls fail at once at a node that refuses connections, so that another can be tried. gRPC would wait for up to two
- * minutes before connecting again; here every call to a node that was down makes it try now, since whoever calls has
- * already paced the attempts.
+ * <p>Calls to a node that refuses connections fail fast, so that another node can be tried. gRPC would wait up to two minutes before it
+ * reconnects. Here every call resets that backoff, because callers apply their own.
  *
  * <p>Thread-safe.
  */
 public final class NodeChannels implements NodeTransport, AutoCloseable {
 
-    /** The answer of a service with as many instances as the registry allows stays below. */
+    /** Maximum response size. Large enough for a service with the maximum number of instances. */
     private static final int MAX_ANSWER_BYTES = 128 << 20;
-    /** Nodes permit a ping every 10 s. */
+    /** Interval of HTTP/2 keepalive pings. Nodes permit one ping every 10 s. */
     private static final long KEEPALIVE_SECONDS = 15;
 
     private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
-    private static final int MAX_CHANNELS = 64; // beyond the configured ones: addresses also come from the wire
+    private static final int MAX_CHANNELS = 64; // limit for channels to addresses that were not configured
 
     private final Set<String> configured;
     private final Executor executor;
@@ -59,13 +58,13 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
     private final LostNames names = new LostNames();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Set<ManagedChannel> others = new HashSet<>(); // guarded by this
-    private boolean closed; // guarded by this; once it is set, channels stay empty
+    private boolean closed; // guarded by this; no channel is opened once it is set
 
     /**
-     * Channels whose callbacks run on {@code executor}; those to {@code configured} nodes are never given up.
+     * Creates channels whose callbacks run on {@code executor}. Channels to {@code configured} nodes are never evicted.
      *
      * @param tls null for plaintext
-     * @param token null for none
+     * @param token null to send no token
      */
     public NodeChannels(
             List<String> configured, Executor executor, @Nullable TlsContexts tls, @Nullable BearerToken token) {
@@ -110,7 +109,7 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
         return answer.future;
     }
 
-    /** The channel to a node, awake; null once closed. */
+    /** Returns the shared channel to a node with its reconnect backoff reset, or null if the client is closed. */
     public @Nullable ManagedChannel channelTo(String address) {
         ManagedChannel channel = channels.get(address);
         if (channel == null) {
@@ -119,7 +118,7 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
         return channel == null ? null : awake(channel);
     }
 
-    /** Makes a channel try now that would wait before it connects again. */
+    /** Makes a channel that is in reconnect backoff connect immediately. */
     static ManagedChannel awake(ManagedChannel channel) {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff();
@@ -127,7 +126,7 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
         return channel;
     }
 
-    /** A connection of its own to a node, until it is {@link #release released}; null once closed. */
+    /** Opens a dedicated channel to a node, which must be {@link #release released}. Returns null if the client is closed. */
     synchronized @Nullable ManagedChannel another(String address) {
         if (closed) {
             return null;
@@ -137,24 +136,27 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
         return channel;
     }
 
-    /** Gives up a connection of its own; what is under way there may end. */
+    /** Shuts down a dedicated channel. Calls in flight may finish. */
     synchronized void release(ManagedChannel channel) {
         others.remove(channel);
         channel.shutdown();
     }
 
-    /** New calls get new connections, since an open one keeps its certificate beyond its end. What is under way goes on. */
+    /**
+     * Makes new calls use new connections, because an open connection keeps its old certificate even after expiry. Calls in flight
+     * continue.
+     */
     public synchronized void certificateChanged() {
         Stream.concat(channels.values().stream(), others.stream()).forEach(ManagedChannel::enterIdle);
         certificates.incrementAndGet();
     }
 
-    /** Grows with each other token or certificate. */
+    /** Returns a counter that increases whenever the token or the client certificate changes. */
     public long credentialChanges() {
         return certificates.get() + (token == null ? 0 : token.changes());
     }
 
-    /** Ends all calls and closes all connections, within about a second. */
+    /** Cancels all calls and closes all connections. Waits up to about one second. */
     @Override
     public void close() {
         List<ManagedChannel> all;
@@ -186,7 +188,7 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
         return channel;
     }
 
-    @SuppressWarnings("deprecation") // gRPC has no other way to give one channel a resolver of its own
+    @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
     private ManagedChannel open(String address) {
         NodeAddress node = NodeAddress.of(address);
         NettyChannelBuilder channel = NettyChannelBuilder.forTarget(NodeResolver.target(node));
@@ -208,8 +210,8 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
     }
 
     /**
-     * Gives up the channels to nodes that are neither configured nor among these. What is under way on them is carried to its
-     * end; a later call opens another.
+     * Shuts down the channels to nodes that are neither configured nor in {@code addresses}. Calls in flight finish, and a later call opens
+     * a new channel.
      */
     public synchronized void giveUpExcept(Collection<String> addresses) {
         channels.entrySet().removeIf(entry -> {

@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks one node up for its channel, by whatever name the system knows it: gRPC's own resolver refuses hosts that are none to
- * {@link URI}.
+ * Resolves the host of one node for its channel. gRPC's own resolver rejects host names that {@link URI} considers invalid, even if the
+ * system can resolve them.
  *
- * <p>{@link InetAddress} keeps what it finds for as long as the JVM is told to, 30 s by default. gRPC asks again when a connection
- * was lost, and now and then while nothing is found. But for {@link #lookUp}, all of it runs in the channel's own order, where nothing
- * may be thrown: the channel would be given up for good.
+ * <p>{@link InetAddress} caches results for the JVM's DNS TTL, 30 s by default. gRPC refreshes after a lost connection, and periodically
+ * while resolution fails. Except for {@link #lookUp}, all methods run in the channel's synchronization context, where an exception would
+ * permanently break the channel.
  */
 final class NodeResolver extends NameResolver {
 
@@ -42,7 +42,7 @@ final class NodeResolver extends NameResolver {
         this.inOrder = args.getSynchronizationContext();
     }
 
-    /** The target of a channel to a node; all that gRPC does with it is to choose the resolver, and to name the channel. */
+    /** Returns the gRPC target of a node. gRPC uses it only to select the resolver and to name the channel. */
     static String target(NodeAddress node) {
         try {
             return new URI(SCHEME, "", "/" + node, null).toASCIIString();
@@ -51,7 +51,7 @@ final class NodeResolver extends NameResolver {
         }
     }
 
-    /** Makes the resolver of a channel to a node. */
+    /** Returns the resolver factory for a channel to a node. */
     static NameResolver.Factory of(NodeAddress node, RememberedHosts hosts) {
         return new NameResolver.Factory() {
             @Override
@@ -87,7 +87,7 @@ final class NodeResolver extends NameResolver {
                     StatusOr<List<EquivalentAddressGroup>> found = lookUp();
                     inOrder.execute(() -> tell(found));
                 });
-            } catch (RuntimeException | Error e) { // what a pool throws that can start no thread is an error
+            } catch (RuntimeException | Error e) { // a pool that cannot start a thread throws an Error
                 StatusOr<List<EquivalentAddressGroup>> last = lastFound(e);
                 inOrder.execute(() -> tell(last));
             }
@@ -109,7 +109,7 @@ final class NodeResolver extends NameResolver {
 
     private StatusOr<List<EquivalentAddressGroup>> lookUp() {
         try {
-            // As gRPC's resolver does: where all goes through a proxy, it may be the only one to know the name.
+            // Check for a proxy first, as gRPC's resolver does: only the proxy may be able to resolve the name.
             ProxiedSocketAddress proxied = mayHaveProxy()
                     ? args.getProxyDetector().proxyFor(InetSocketAddress.createUnresolved(node.host(), node.port()))
                     : null;
@@ -137,7 +137,7 @@ final class NodeResolver extends NameResolver {
                 .toList();
     }
 
-    /** Java chooses proxies by URI. For a host that is none to it, gRPC would go on without one as well, after a long warning. */
+    /** Returns false if the host is not valid in a URI. Java selects proxies by URI, so gRPC would log a long warning and use no proxy. */
     private boolean mayHaveProxy() {
         try {
             return new URI(SCHEME, null, node.host(), node.port(), null, null, null).getHost() != null;

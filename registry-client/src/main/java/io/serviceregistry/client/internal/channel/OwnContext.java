@@ -8,9 +8,8 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 
 /**
- * Calls belong to the client, not to what the thread that begins them is doing: serving a gRPC call, say, whose caller may leave, or
- * whose time may be up. A gRPC call takes the end and the deadline of the {@link Context} in which it is made; many that a client makes
- * are for others too, or live on.
+ * Starts every call in the root gRPC {@link Context}, so that it does not inherit the cancellation and deadline of a server call that the
+ * current thread is handling. Many of the client's calls are shared, or outlive the request that triggered them.
  */
 final class OwnContext implements ClientInterceptor {
 

@@ -7,15 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The system's names of hosts, and what was last found for those that cannot be looked up now: a channel that is told of a failure leaves
- * even a connection that works. Thread-safe.
+ * Resolves host names, and falls back to the last known addresses if a lookup fails. A gRPC channel that is notified of a resolution
+ * failure drops even a working connection. Thread-safe.
  */
 public final class RememberedHosts {
 
-    /** As many as the instances of a large service, should each have a name. */
+    /** Maximum number of cached hosts. Enough for a large service with one host name per instance. */
     private static final int MAX_HOSTS = 10_000;
 
-    /** Looks up a name, and blocks meanwhile, as {@link InetAddress#getAllByName} does. */
+    /** A blocking host name lookup, such as {@link InetAddress#getAllByName}. */
     public interface LookUp {
         InetAddress[] addresses(String host) throws UnknownHostException;
     }
@@ -28,12 +28,11 @@ public final class RememberedHosts {
         }
     };
 
-    /** Remembers nobody yet. */
     public RememberedHosts(LookUp lookUp) {
         this.lookUp = lookUp;
     }
 
-    /** Where a host is, or was when it could be told. Blocks. */
+    /** Returns the addresses of a host, or its last known addresses if the lookup fails. Blocks. */
     public InetAddress[] addresses(String host) throws UnknownHostException {
         try {
             InetAddress[] now = lookUp.addresses(host);
@@ -48,7 +47,7 @@ public final class RememberedHosts {
         }
     }
 
-    /** What was last found; null for a host that never was. */
+    /** Returns the last known addresses of a host, or null if none are cached. */
     synchronized InetAddress @Nullable [] last(String host) {
         return found.get(host);
     }

@@ -4,18 +4,18 @@ import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 
-/** How far one request has come. */
+/** Records whether a gRPC call has been assigned a connection and whether it has been sent. */
 final class StreamTrace extends ClientStreamTracer.Factory {
 
     private volatile boolean connected;
     private volatile boolean sent;
 
-    /** True once its first bytes have left: only a stream that got as far as a connection sends headers. */
+    /** Returns true once the request headers have been written to a connection. */
     boolean isSent() {
         return sent;
     }
 
-    /** True while it has a connection, which does not take it. */
+    /** Returns true if the stream has a connection but has not been sent, as happens when the connection is at its stream limit. */
     boolean isHeldBack() {
         return connected && !sent;
     }

@@ -9,15 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The token of a file, read for each call: so the former one may be revoked as soon as the file is written.
+ * Supplies the token in a file. The file is read for each call, so the old token can be revoked as soon as the file is rewritten.
  *
- * <p>Thread-safe. One thread reads at a time and the others take the last token, so a disk that hangs holds up one attempt.
+ * <p>Thread-safe. One thread reads at a time while the others use the last token, so a hung disk blocks only one attempt.
  */
 final class TokenFile implements Supplier<String> {
     private static final Logger log = LoggerFactory.getLogger(TokenFile.class);
 
     private final Path file;
-    private final boolean mayChange; // a pipe of the shell is read once
+    private final boolean mayChange; // false for a pipe, which is read only once
     private final AtomicBoolean reading = new AtomicBoolean();
     private volatile String token;
     private boolean complained; // guarded by reading

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the token in the text of a file or a variable. It may stand alone, in quotes, after {@code Bearer}, in an assignment such as
- * {@code REGISTRY_TOKEN=...}, or in the JSON that {@code registryctl} prints.
+ * Extracts the token from the text of a file or an environment variable. The token may be bare, quoted, prefixed with {@code Bearer}, in an
+ * assignment such as {@code REGISTRY_TOKEN=...}, or in the JSON that {@code registryctl} prints.
  */
 final class TokenText {
     private static final Pattern IN_JSON = Pattern.compile("\"(?:access_)?token\"\\s*:\\s*\"([^\"\\\\]*)\"");
@@ -18,11 +18,11 @@ final class TokenText {
 
     private TokenText() {}
 
-    /** Returns the token if there is exactly one, and a header can carry it: gRPC would drop any other, and log its bytes. */
+    /** Returns the token if the text has exactly one and it is a valid header value. gRPC would drop an invalid value and log its bytes. */
     static Optional<String> findIn(@Nullable String given) {
         String text = given == null ? "" : given.strip();
         if (isWord(text) && text.chars().noneMatch(c -> "\"'={".indexOf(c) >= 0)) {
-            return Optional.of(text); // runs for every call
+            return Optional.of(text); // fast path, as this runs for every call
         }
         boolean json = text.startsWith("{");
         List<String> found = (json ? IN_JSON : ASSIGNED)

@@ -8,18 +8,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections that carry watches and nothing else, as many for each node as its watches need: what waits for a place among them
- * holds up no call and no renewal.
+ * A pool of connections used only for watches, so that a watch waiting for a stream slot cannot delay calls or renewals. Opens as many
+ * connections per node as its watches need.
  *
- * <p>A server says in its HTTP/2 settings how many streams a connection may have. gRPC knows it and tells nobody: the streams beyond
- * wait within it, without a word and without an end. So a connection is given as many as any server should allow, and a stream that it
- * holds back all the same moves on and shows that it is full.
+ * <p>A server announces its stream limit in its HTTP/2 settings, but gRPC does not expose it and silently queues excess streams forever.
+ * Each connection therefore gets only as many streams as any server should allow. A stream that is queued anyway moves to another
+ * connection and marks this one as full.
  *
  * <p>Confined to one thread.
  */
 final class WatchConnections {
 
-    /** RFC 9113, section 6.5.2: "It is recommended that this value be no smaller than 100". */
+    /** Maximum number of streams per connection. RFC 9113, section 6.5.2, recommends that servers allow at least 100. */
     static final int MOST_STREAMS = 100;
 
     private final NodeChannels channels;
@@ -30,9 +30,9 @@ final class WatchConnections {
     }
 
     /**
-     * A place for one stream to a node; null once the client is closed.
+     * Acquires a stream slot on a connection to a node. Returns null if the client is closed.
      *
-     * @throws IllegalArgumentException for an address that is none
+     * @throws IllegalArgumentException if the address is invalid
      */
     @Nullable
     Connection place(String node) {
@@ -52,7 +52,7 @@ final class WatchConnections {
         return connection;
     }
 
-    /** One connection, with a place taken; closed when the last place is given back. */
+    /** A pooled connection. It is created with one slot in use, and closed when its last slot is released. */
     final class Connection {
         private final String node;
         private final ManagedChannel channel;
@@ -68,7 +68,7 @@ final class WatchConnections {
             return NodeChannels.awake(channel);
         }
 
-        /** A stream has ended. */
+        /** Releases the slot of a closed stream. */
         void giveBack() {
             streams--;
             if (streams == 0) {
@@ -80,7 +80,7 @@ final class WatchConnections {
             }
         }
 
-        /** A stream was held back, and goes elsewhere: there is no place for more than the others. */
+        /** Releases the slot of a stream that gRPC queued, and lowers the connection's capacity to the remaining streams. */
         void isFull() {
             most = streams - 1;
             giveBack();

@@ -1,4 +1,4 @@
-/** The gRPC side of the ports: channels to nodes, unary calls and renewal streams over them. Holds no decisions. */
+/** The client's gRPC transport: channels, name resolution, tokens, unary calls, and renewal and watch streams. Has no retry policy. */
 @NullMarked
 package io.serviceregistry.client.internal.channel;
 

@@ -11,11 +11,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an instance wants to say of itself, what the registry has been told, and who waits for the two to meet.
+ * The desired spec of an instance, the spec that the registry last acknowledged, and the futures that wait for the two to match.
  *
- * <p>Changes are absolute, so many of them become one update, and a registration carries them all.
+ * <p>Changes set absolute values, so several can be merged into one update, and a registration includes them all.
  *
- * <p>Confined to the scheduler's thread; only {@link #current} may be read from anywhere.
+ * <p>Confined to the scheduler's thread, except for {@link #current}.
  */
 final class DesiredSpec {
 
@@ -27,42 +27,43 @@ final class DesiredSpec {
 
     private record Waiter(long version, CompletableFuture<Void> future) {}
 
-    /** Waiters are told on {@code executor}, since applications hang anything on their futures. */
+    /** Completes futures on {@code executor}, because they run arbitrary application callbacks. */
     DesiredSpec(InstanceSpec initial, Executor executor) {
         this.desired = initial;
         this.executor = executor;
     }
 
-    /** The latest spec. */
+    /** Returns the latest desired spec. */
     InstanceSpec current() {
         return desired;
     }
 
-    /** Grows with every change. */
+    /** Returns a counter that is incremented by every change. */
     long version() {
         return version;
     }
 
-    /** Wants this from now on; the future completes once the registry has been told, of this or of something later. */
+    /** Sets the desired spec. The future completes once the registry has acknowledged this spec or a later one. */
     void change(InstanceSpec wanted, CompletableFuture<Void> future) {
         desired = wanted;
         version++;
         waiters.add(new Waiter(version, future));
     }
 
-    /** The registry has been told the spec of that version. */
+    /** Records that the registry has acknowledged the given spec version, and completes the futures that wait for it. */
     void told(InstanceSpec spec, long toldVersion) {
         told = spec;
         for (Iterator<Waiter> all = waiters.iterator(); all.hasNext(); ) {
             Waiter waiter = all.next();
             if (waiter.version <= toldVersion) {
-                executor.execute(() -> waiter.future.complete(null)); // first: without a thread it waits on
+                // before remove(): the waiter must stay if this throws
+                executor.execute(() -> waiter.future.complete(null));
                 all.remove();
             }
         }
     }
 
-    /** The registry refuses the latest spec for good: back to what it was told last. */
+    /** Reverts to the last acknowledged spec and fails all waiters, after the registry has permanently rejected the latest spec. */
     void refused(Throwable cause) {
         if (told != null) {
             desired = told;
@@ -70,13 +71,13 @@ final class DesiredSpec {
         fail(cause);
     }
 
-    /** Nobody will be told anything any more. */
+    /** Fails all futures that wait for an acknowledgement. */
     void fail(Throwable cause) {
         List.copyOf(waiters).forEach(waiter -> executor.execute(() -> waiter.future.completeExceptionally(cause)));
         waiters.clear();
     }
 
-    /** What the registry has still to be told; only the parts that differ, so that others' changes to the rest stay. */
+    /** Returns the update that is still to be sent, if any. It has only the changed fields, which preserves other clients' changes. */
     Optional<InstanceUpdate> missing(long leaseId) {
         InstanceSpec before = told;
         InstanceSpec now = desired;

@@ -10,10 +10,9 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
- * What is underway for a registration, and which of it still matters: whatever begins in an era is void once the next
- * era has begun.
+ * A generation counter for the asynchronous work of one registration. Responses and retries that belong to an earlier epoch are discarded.
  *
- * <p>Confined to the scheduler's thread, on which it also brings the answers.
+ * <p>Confined to the scheduler's thread, on which it also delivers responses.
  */
 final class Era {
 
@@ -21,7 +20,7 @@ final class Era {
     private final Backoff backoff;
     private final Turns turns;
     private int number;
-    private int failures; // in a row
+    private int failures; // consecutive
 
     Era(Scheduler scheduler, Backoff backoff, Turns turns) {
         this.scheduler = scheduler;
@@ -29,31 +28,34 @@ final class Era {
         this.turns = turns;
     }
 
-    /** Makes everything underway void. */
+    /** Starts a new epoch, which invalidates all work in flight. */
     void next() {
         number++;
         turns.leave(this);
     }
 
-    /** Takes a step in its {@linkplain Turns turn}. The turn lasts until something has worked out, is put off, or the era is over. */
+    /**
+     * Runs a step once the {@linkplain Turns limiter} grants a permit. The permit is released on success, on a retry, or when the epoch
+     * ends.
+     */
     void inTurn(Runnable step) {
         if (turns.take(this, () -> after(0, step))) {
             step.run();
         }
     }
 
-    /** Something worked out: the next failure is a first one. */
+    /** Resets the failure count and releases the permit. */
     void worked() {
         failures = 0;
         turns.leave(this);
     }
 
-    /** Handles the answer, unless the era is over by then. */
+    /** Handles the result of a future, unless the epoch has ended by then. */
     <T> void during(CompletableFuture<T> answer, Consumer<T> onAnswer, Consumer<RegistryException> onFailure) {
         during(answer, onAnswer, onFailure, late -> {});
     }
 
-    /** Handles the answer, if the era is over by then in another way. */
+    /** Handles the result of a future. A response that arrives after the epoch has ended goes to the last callback instead. */
     <T> void during(
             CompletableFuture<T> answer,
             Consumer<T> onAnswer,
@@ -73,14 +75,14 @@ final class Era {
         }));
     }
 
-    /** Does it again after a while, the longer the more has failed, unless the era is over by then. */
+    /** Schedules a retry with exponential backoff. The retry is skipped if the epoch has ended by then. */
     void retry(Runnable again) {
         failures++;
         turns.leave(this);
         after(backoff.delayNanos(failures), again);
     }
 
-    /** The same, and slowly when it was the caller who was refused. */
+    /** Schedules a retry, with a longer backoff if {@code error} is an authentication or permission error. */
     void retry(RegistryException error, Runnable again) {
         failures++;
         turns.leave(this);

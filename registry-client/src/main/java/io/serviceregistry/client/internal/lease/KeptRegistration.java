@@ -38,20 +38,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One instance that registers and stays registered, for as long as it takes. The states are those of
- * {@link RegistrationState}.
+ * Registers one instance and keeps it registered, retrying indefinitely. Its states are those of {@link RegistrationState}.
  *
- * <p>Everything that is underway belongs to an {@link Era}; a lost lease and the end make what is underway void. A
- * registration that may have been applied is repeated under its own id until its outcome is
- * known, so that a lease is never granted twice to one holder.
+ * <p>All work in flight belongs to an {@link Era}, and is invalidated if the lease is lost or the registration terminates. A Register
+ * request that may have been applied is retried with the same request id until its outcome is known, so that it never grants two leases.
  *
- * <p>Confined to the scheduler's thread, except where a method says otherwise.
+ * <p>Confined to the scheduler's thread, unless a method is marked thread-safe.
  */
 public final class KeptRegistration implements LeaseHolder {
 
     private static final Logger log = LoggerFactory.getLogger(KeptRegistration.class);
 
-    /** What registrations share. */
+    /** The dependencies shared by all registrations of a client. */
     public record Environment(
             Scheduler scheduler,
             RegistrationCalls calls,
@@ -84,13 +82,13 @@ public final class KeptRegistration implements LeaseHolder {
     private final Era era;
     private final SpecUpdates updates;
 
-    private volatile @Nullable RegistryException failure; // of the last attempt to register; null once it is
+    private volatile @Nullable RegistryException failure; // last Register failure; null once registered
     private boolean closing;
     private @Nullable PendingRegister pending;
-    private long leaseId; // the last lease granted; 0 before
-    private long revision; // at which it was granted
+    private long leaseId; // the last lease granted, or 0
+    private long revision; // revision at which the lease was granted
     private boolean held;
-    /** The forgotten registration that may hold the instance, while this caller is not allowed to look. */
+    /** A Register request with a lost outcome that could not be verified, because this client may not read the instance. */
     private @Nullable PendingRegister unseen;
 
     public KeptRegistration(InstanceSpec spec, RegistrationOptions options, Environment env) {
@@ -103,50 +101,52 @@ public final class KeptRegistration implements LeaseHolder {
         this.updates = new SpecUpdates(desired, env.calls(), era, this::fence, this::loseLease);
     }
 
-    /** Begins; called once. From any thread. */
+    /** Starts registering. Must be called once. Thread-safe. */
     public void start() {
         loop.execute(this::beginAnew);
     }
 
-    /** The state now. From any thread. */
+    /** Returns the holder of the current registration state. Thread-safe. */
     public StateCell state() {
         return state;
     }
 
-    /** What it wants the registry to know. From any thread. */
+    /** Returns the desired spec of the instance. Thread-safe. */
     public InstanceSpec spec() {
         return desired.current();
     }
 
-    /** Why it is not registered, as far as is known. From any thread. */
+    /** Returns the last known failure that prevents registration, if any. Thread-safe. */
     public Optional<RegistryException> trouble() {
         return Optional.ofNullable(failure).or(env.calls()::trouble);
     }
 
-    /** How it behaves. */
     public RegistrationOptions options() {
         return options;
     }
 
-    /** What it has seen. From any thread. */
+    /** Returns the numbers of renewals, recoveries and re-registrations. Thread-safe. */
     public RegistrationCounters counters() {
         return counts.snapshot();
     }
 
-    /** Completes with the state once it is registered for the first time, or has ended; fails while it is refused before that. From any thread. */
+    /**
+     * Returns a future that completes on the first successful registration or on termination. It fails if access is denied before then.
+     * Thread-safe.
+     */
     public CompletableFuture<RegistrationState> settled() {
         return settled;
     }
 
-    /** Completes once the state is final. From any thread. */
+    /** Returns a future that completes once the registration is in a final state. Thread-safe. */
     public CompletableFuture<Void> ended() {
         return ended;
     }
 
     /**
-     * Changes the spec; the future completes once the registry knows, however long that takes. From any thread.
+     * Changes the spec. The future completes, without a timeout, once the registry has acknowledged the change. Thread-safe.
      *
-     * @param change must not touch what only a registration sets: key, endpoints, tags, zone, lease
+     * @param change must not modify the fields that only registration sets: key, endpoints, tags, zone and lease
      */
     public CompletableFuture<Void> change(UnaryOperator<InstanceSpec> change) {
         CompletableFuture<Void> told = new CompletableFuture<>();
@@ -164,7 +164,7 @@ public final class KeptRegistration implements LeaseHolder {
         return told;
     }
 
-    /** Ends it, deregistering if it was so decided, within the timeout. From any thread, any number of times. */
+    /** Closes the registration within the timeout, and deregisters the instance if the options require it. Idempotent and thread-safe. */
     public CompletableFuture<Void> close(Duration timeout) {
         loop.execute(() -> {
             if (closing || state.current().isFinal()) {
@@ -179,12 +179,12 @@ public final class KeptRegistration implements LeaseHolder {
             loop.schedule(timeout.toNanos(), () -> end(new RegistrationState.Closed()));
             if (held) {
                 deregister();
-            } // otherwise a registration is underway: its answer names the lease to deregister
+            } // otherwise a Register is in flight, and its response has the lease to deregister
         });
         return ended;
     }
 
-    /** A step failed half-way. Goes on from what is certain: what was asked for, the last lease, and whether it is to end. */
+    /** Recovers from an exception in a step, using only the pending request, the last lease and the closing flag. */
     private void mend() {
         if (state.current().isFinal()) {
             settled.complete(state.current());
@@ -195,7 +195,7 @@ public final class KeptRegistration implements LeaseHolder {
         era.retry(() -> {
             PendingRegister asked = pending;
             if (asked != null) {
-                register(asked); // under its own id: it takes effect once, however often it is sent
+                register(asked); // same request id, so it is applied at most once
             } else if (!closing) {
                 env.keeper().drop(leaseId);
                 beginAnew();
@@ -251,7 +251,7 @@ public final class KeptRegistration implements LeaseHolder {
     }
 
     private void registered(PendingRegister asked, RegisterResponse answer) {
-        // The answer may be that of the first attempt, long ago: the lease may have run since then.
+        // The response may be a deduplicated result of the first attempt, so assume that the lease started then.
         long grantedNanos = asked.firstSentNanos;
         hold(
                 asked,
@@ -275,7 +275,7 @@ public final class KeptRegistration implements LeaseHolder {
             env.keeper().counts().reRegistered();
         }
         if (leaseId == 0 && state.refusal().isPresent()) {
-            settled = new CompletableFuture<>(); // the former one has told of the refusal
+            settled = new CompletableFuture<>(); // the previous future failed with the access error
         }
         pending = null;
         failure = null;
@@ -330,14 +330,14 @@ public final class KeptRegistration implements LeaseHolder {
                 desired.fail(error);
                 end(new RegistrationState.Rejected(error));
             } else {
-                // Full, forbidden, no leader: the world may change, and a healthy process must not stay out of it.
+                // The cause (registry full, access denied, no leader) may clear, so a healthy process keeps retrying.
                 log.info("Not registered {}: {}", asked.spec.key(), error.getMessage());
                 era.retry(error, lost != null ? () -> reclaim(lost) : () -> begin(asked.condition, asked.reclaiming));
             }
         }
     }
 
-    /** The outcome of a registration is forgotten: looks who holds the instance now. */
+    /** Reads the instance to determine the outcome of a Register request whose deduplication record has expired. */
     private void reclaim(PendingRegister lost) {
         unseen = null;
         GetInstanceRequest who = GetInstanceRequest.newBuilder()
@@ -363,7 +363,7 @@ public final class KeptRegistration implements LeaseHolder {
         RegisterCondition condition = verdict.condition();
         if (adopted != null) {
             long ttlMillis = lost.request.getInstance().getLease().getTtlMillis();
-            // Nobody has renewed it since, so the keeper must at once.
+            // The lease has not been renewed since it was granted, so make it due immediately.
             long longAgo = env.scheduler().nowNanos() - TimeUnit.MILLISECONDS.toNanos(ttlMillis);
             hold(lost, header, adopted.getLeaseId(), adopted.getRegisteredRevision(), ttlMillis, longAgo);
         } else if (condition != null && !closing) {
@@ -378,7 +378,7 @@ public final class KeptRegistration implements LeaseHolder {
     private void deregister() {
         DeregisterRequest.Builder request = DeregisterRequest.newBuilder()
                 .setKey(RequestMapper.key(desired.current().key()))
-                .setLeaseId(leaseId); // by lease, so that a newer holder is never removed
+                .setLeaseId(leaseId); // never removes a newer registration
         era.during(
                 env.calls().deregister(request),
                 answer -> {
@@ -406,7 +406,7 @@ public final class KeptRegistration implements LeaseHolder {
             if (state.current() instanceof RegistrationState.Unreachable) {
                 become(new RegistrationState.Registered(leaseId, revision));
             }
-            counts.renewed(recovered); // last: who sees the count sees what came of the renewal
+            counts.renewed(recovered); // last, so that a reader of the count also sees the new state
         });
     }
 

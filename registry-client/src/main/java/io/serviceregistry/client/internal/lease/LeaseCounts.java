@@ -6,9 +6,9 @@ import io.serviceregistry.client.RenewalStatus;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts what becomes of all leases and registrations of a client, those included that have ended.
+ * Counts the renewal results and registration outcomes of one client, including registrations that have terminated.
  *
- * <p>Counted on the scheduler's thread, read by any.
+ * <p>Updated on the scheduler's thread, and readable from any thread.
  */
 public final class LeaseCounts {
 
@@ -41,7 +41,7 @@ public final class LeaseCounts {
             case REPLACED -> replaced;
             case UNKNOWN -> unknown;
             case DENIED -> refused;
-            case UNRECOGNIZED -> refused; // of a later schema: not renewed, as far as this library can tell
+            case UNRECOGNIZED -> refused; // a status of a newer schema counts as not renewed
         };
         answers.increment();
     }
@@ -54,7 +54,7 @@ public final class LeaseCounts {
         unanswered.add(renewals);
     }
 
-    /** A registration has ended for good. */
+    /** Counts a registration that has reached a final state. */
     void ended(RegistrationState last) {
         if (last instanceof RegistrationState.Fenced) {
             fenced.increment();
@@ -65,17 +65,17 @@ public final class LeaseCounts {
         }
     }
 
-    /** The registry does not know a lease any more. */
+    /** Counts a lease that the registry no longer has. */
     void lost() {
         lost.increment();
     }
 
-    /** An instance was registered that had been before. */
+    /** Counts a re-registration of an instance. */
     void reRegistered() {
         reRegistered.increment();
     }
 
-    /** What became of leases. */
+    /** Returns the lease and renewal counts. */
     public ClientStats.Leases leases() {
         return new ClientStats.Leases(
                 kept,
@@ -88,7 +88,7 @@ public final class LeaseCounts {
                 unanswered.sum());
     }
 
-    /** What became of registrations, next to those that are open. */
+    /** Returns the registration counts, combined with the given numbers of open registrations. */
     public ClientStats.Registrations registrations(long registering, long registered, long unreachable) {
         return new ClientStats.Registrations(
                 registering,

@@ -2,21 +2,23 @@ package io.serviceregistry.client.internal.lease;
 
 import io.serviceregistry.client.AccessRefusedException;
 
-/** Hears what becomes of the renewals of a lease. Called on the scheduler's thread. */
+/** Receives the results of a lease's renewals. Called on the scheduler's thread. */
 public interface LeaseHolder {
 
-    /** The lease was renewed; {@code recovered} when it had lapsed. */
+    /** Called when the lease was renewed. {@code recovered} is true if it had already expired. */
     void renewed(long leaseId, boolean recovered);
 
-    /** No node has answered a renewal; the keeper goes on trying. The last renewal answered was sent at that time. */
+    /**
+     * Called when no node renewed the lease. Retries continue. {@code lastRenewedNanos} is the send time of the last successful renewal.
+     */
     void unanswered(long leaseId, long lastRenewedNanos);
 
-    /** The nodes refuse the caller; the keeper goes on trying. {@link #unanswered} follows. */
+    /** Called when all nodes deny access, followed by {@link #unanswered}. Retries continue. */
     default void denied(long leaseId, AccessRefusedException refusal) {}
 
-    /** Final: a newer registration holds the instance. The keeper has dropped the lease. */
+    /** Called when a newer registration has replaced the instance. The lease is no longer renewed. */
     void replaced(long leaseId);
 
-    /** The lease is not known any more. The keeper has dropped it. */
+    /** Called when the registry no longer has the lease. The lease is no longer renewed. */
     void unknown(long leaseId);
 }

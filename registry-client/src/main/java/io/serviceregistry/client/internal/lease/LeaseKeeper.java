@@ -25,22 +25,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the leases of all registrations of a client alive, with few messages: whatever is due at a tick goes out as
- * one.
+ * Renews the leases of all of a client's registrations. Renewals that are due in the same tick are batched into one request.
  *
- * <p>Each lease goes round like this, for ever:
+ * <p>Each lease cycles through these states:
  *
  * <pre>
- * waiting --due: TTL/3 after the last renewal was sent--> asked of the current node
- * asked   --answered: renewed, recovered--> waiting
- *         --answered: replaced, unknown; or answered by another cluster--> dropped
- *         --an error, a broken stream, or no answer within TTL/9--> asked of the next node
- *         --every node had its turn--> waiting, for at most TTL/9
- *         --the caller is refused--> asked of the next node, on a new stream; after all of them waiting, ever longer
+ * waiting --due: TTL/3 after the last renewal was sent--> sent to the current node
+ * sent    --renewed or recovered--> waiting
+ *         --replaced, unknown, or a response from another cluster--> dropped
+ *         --an error, a broken stream, or no response within TTL/9--> sent to the next node
+ *         --all nodes were tried--> waiting, for at most TTL/9
+ *         --access denied--> sent to the next node on a new stream; after all nodes, waiting with increasing delays
  * </pre>
  *
- * <p>An answer counts whenever it comes: a slow node renews leases too. Times count from the sending of a renewal, so
- * that what the keeper believes of a lease is never rosier than what the registry knows.
+ * <p>A late response still counts, because a slow node renews leases too. Times are measured from the sending of a renewal, so the client
+ * never assumes that a lease lasts longer than it does in the registry.
  *
  * <p>Confined to the scheduler's thread.
  */
@@ -48,20 +47,20 @@ public final class LeaseKeeper {
 
     private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
-    /** The most lease ids in one request that the schema allows. */
+    /** Maximum number of lease ids in one request, as allowed by the schema. */
     static final int MAX_LEASES_PER_REQUEST = 10_000;
-    /** Renewals due within one tick share a message; short against TTL/9 of the shortest TTL, 111 ms. */
+    /** Batching interval for renewals. Much shorter than the smallest attempt timeout, which is TTL/9 = 111 ms. */
     static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
-    /** An hour-long TTL is no reason to wait minutes for a node that hangs. */
+    /** Maximum attempt timeout, so that a lease with a long TTL does not wait minutes for a hung node. */
     static final long LONGEST_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /** A stream that has not answered for so long is given up: its messages only pile up. */
+    /** Time without a response after which a renewal stream is reset, so that its requests do not pile up. */
     static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** So soon at the latest a right counts that was granted again. */
+    /** Maximum retry delay after access was denied, which bounds the time until a restored permission takes effect. */
     private static final long LONGEST_DENIED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final int MAX_VOID_DUES = 1_000; // beyond one for each lease
-    /** Renewals come early by up to a tenth, so that the leases of many clients do not march in step. */
+    private static final int MAX_VOID_DUES = 1_000; // allowed in addition to one per lease
+    /** Renewals are sent up to 10% early, so that many clients do not renew in lockstep. */
     private static final double JITTER = 0.1;
 
     private final EndlessLoop loop;
@@ -72,17 +71,17 @@ public final class LeaseKeeper {
 
     private final Map<Long, KeptLease> leases = new HashMap<>();
     private final PriorityQueue<Due> dues = new PriorityQueue<>();
-    private final Map<Long, Attempt> outstanding = new LinkedHashMap<>(); // in the order sent
+    private final Map<Long, Attempt> outstanding = new LinkedHashMap<>(); // in send order
     private final Set<String> streamsTo = new HashSet<>();
     private String current;
     private long lastCorrelationId;
-    private @Nullable Long plannedNanos; // when the planned tick comes
-    private long plan; // names the planned tick; earlier plans are void
+    private @Nullable Long plannedNanos; // time of the scheduled tick
+    private long plan; // id of the scheduled tick; ticks with older ids are ignored
 
     /**
-     * Renews over {@code streams}, at the first of {@code nodes} until it fails or is not one of them any more.
+     * Creates a renewer that uses the first of {@code nodes} until that node fails or leaves the list.
      *
-     * @param nodes whom to ask, in that order; never empty, and another list whenever they have changed
+     * @param nodes supplies the current node addresses in the order in which to try them; never empty
      */
     public LeaseKeeper(
             Scheduler scheduler, RenewalStreams streams, Supplier<List<String>> nodes, RandomGenerator random) {
@@ -94,10 +93,10 @@ public final class LeaseKeeper {
     }
 
     /**
-     * Keeps a lease from now on.
+     * Starts renewing a lease.
      *
      * @param cluster the cluster that granted the lease
-     * @param grantedNanos a time not after the grant of the lease, such as when its registration was first sent
+     * @param grantedNanos a time no later than the grant of the lease, such as when its Register request was first sent
      */
     public void keep(long leaseId, ClusterIdentity cluster, long ttlNanos, long grantedNanos, LeaseHolder holder) {
         KeptLease lease = new KeptLease(leaseId, cluster, ttlNanos, grantedNanos, holder);
@@ -107,7 +106,7 @@ public final class LeaseKeeper {
         planTick();
     }
 
-    /** Forgets a lease; nothing more is said about it. */
+    /** Stops renewing a lease. Its listener receives no further callbacks. */
     public void drop(long leaseId) {
         KeptLease lease = leases.remove(leaseId);
         if (lease != null) {
@@ -115,22 +114,22 @@ public final class LeaseKeeper {
             lease.dropped = true;
             lease.due = null;
             if (dues.size() > 2 * leases.size() + MAX_VOID_DUES) {
-                dues.removeIf(due -> due.lease.due != due); // a day-long TTL must not keep what was closed for hours
+                dues.removeIf(due -> due.lease.due != due); // or a long TTL would retain dropped leases for hours
             }
         }
     }
 
-    /** The number of leases kept. */
+    /** Returns the number of leases that are being renewed. */
     public int size() {
         return leases.size();
     }
 
-    /** What became of them so far; to be read by any thread. */
+    /** Returns the renewal counters, which are readable from any thread. */
     public LeaseCounts counts() {
         return counts;
     }
 
-    /** A node answered a request; leases that {@code exceptions} does not name were renewed. */
+    /** Handles a node's response to a renewal request. Leases that are absent from {@code exceptions} were renewed. */
     public void answered(
             String node, long correlationId, ClusterIdentity cluster, Map<Long, RenewalStatus> exceptions) {
         Attempt attempt = remove(node, correlationId);
@@ -140,7 +139,7 @@ public final class LeaseKeeper {
     }
 
     private void settle(Attempt attempt, ClusterIdentity cluster, Map<Long, RenewalStatus> exceptions) {
-        double chance = random.nextDouble(); // one for all: leases that share a message go on sharing it
+        double chance = random.nextDouble(); // one jitter for the batch, so that its leases stay together
         for (KeptLease lease : attempt.leases) {
             if (!lease.dropped) {
                 RenewalStatus status = exceptions.getOrDefault(lease.id, RenewalStatus.RENEWED);
@@ -153,7 +152,7 @@ public final class LeaseKeeper {
         planTick();
     }
 
-    /** A node answered that it could not renew any of the leases, for a reason that is its own. */
+    /** Handles a node-specific error, such as no leader, that failed all leases of a renewal request. */
     public void refused(String node, long correlationId) {
         Attempt attempt = remove(node, correlationId);
         if (attempt != null) {
@@ -165,7 +164,7 @@ public final class LeaseKeeper {
         }
     }
 
-    /** A node refuses the caller: the oldest request that it has not answered, since a stream that ends names none. */
+    /** Handles a stream that a node closed with an access error. The error names no request, so it applies to the oldest pending one. */
     public void denied(String node, AccessRefusedException refusal) {
         Attempt oldest = oldestOutstanding(node);
         if (oldest != null) {
@@ -173,7 +172,7 @@ public final class LeaseKeeper {
         }
     }
 
-    /** A node refuses the caller all leases of a request. */
+    /** Handles an access error for all leases of a renewal request. */
     public void denied(String node, long correlationId, AccessRefusedException refusal) {
         Attempt attempt = remove(node, correlationId);
         if (attempt != null) {
@@ -187,7 +186,10 @@ public final class LeaseKeeper {
         }
     }
 
-    /** A refusal is believed once every stream was new: an older one carries the token of its beginning. */
+    /**
+     * Reschedules a denied lease. The denial is reported only after a new stream to every node was tried, because an older stream still
+     * uses the token it was opened with.
+     */
     private void deny(KeptLease lease, Attempt attempt, AccessRefusedException refusal, double chance) {
         if (lease.dropped || lease.attempt != attempt) {
             return;
@@ -203,7 +205,7 @@ public final class LeaseKeeper {
         }
     }
 
-    /** Ends the stream that was refused. What else is under way there has not failed, and is due again. */
+    /** Resets the stream on which access was denied. Its other pending renewals have not failed, and become due immediately. */
     private void leave(String node) {
         reset(node);
         if (current.equals(node)) {
@@ -219,7 +221,7 @@ public final class LeaseKeeper {
         }
     }
 
-    /** The stream to a node broke: what it has not answered, it will not answer. */
+    /** Handles a broken stream to a node by retrying its pending renewals on the next node. */
     public void broken(String node) {
         loop.step(() -> {
             giveUp(node);
@@ -227,7 +229,7 @@ public final class LeaseKeeper {
         });
     }
 
-    /** Something failed half-way: a lease that neither waits nor is asked for would lapse. */
+    /** Recovers from an exception by rescheduling leases that are neither scheduled nor in flight, which would otherwise expire. */
     private void mend() {
         long now = loop.nowNanos();
         for (KeptLease lease : leases.values()) {
@@ -245,7 +247,7 @@ public final class LeaseKeeper {
         long now = loop.nowNanos();
         for (Attempt attempt : List.copyOf(outstanding.values())) {
             if (!attempt.timedOut && now - attempt.timeoutNanos >= 0) {
-                attempt.timedOut = true; // stays outstanding: a late answer is an answer
+                attempt.timedOut = true; // stays outstanding, as a late response still counts
                 counts.unanswered(attempt.leases.size());
                 tryNext(attempt);
             }
@@ -258,7 +260,7 @@ public final class LeaseKeeper {
                 reset(node);
                 giveUp(node);
             } else if (oldest == null && !members.contains(node)) {
-                reset(node); // what was asked there is answered, and nothing more will be
+                reset(node); // the node has left the ring and has no pending requests
                 streamsTo.remove(node);
             }
         }
@@ -269,7 +271,7 @@ public final class LeaseKeeper {
         try {
             streams.reset(node);
         } catch (RuntimeException | Error e) {
-            log.error("Could not give up the renewal stream to {}", node, e); // renewals must go on all the same
+            log.error("Could not give up the renewal stream to {}", node, e); // renewals must continue
         }
     }
 
@@ -300,7 +302,7 @@ public final class LeaseKeeper {
         return current;
     }
 
-    /** The first for a node that is not one of them any more. */
+    /** Returns the node after the given one in the ring, or the first node if the given one is no longer in the ring. */
     private String after(String node) {
         List<String> all = nodes.get();
         return all.get((all.indexOf(node) + 1) % all.size());
@@ -324,13 +326,11 @@ public final class LeaseKeeper {
         try {
             streams.send(node, attempt.correlationId, ids);
         } catch (RuntimeException | Error e) {
-            log.error("Could not send renewals to {}", node, e); // the attempt times out like any other
+            log.error("Could not send renewals to {}", node, e); // the attempt will time out normally
         }
     }
 
-    /**
-     * The attempt failed: what is still waiting for it goes to the next node, or has a rest when all had their turn.
-     */
+    /** Sends the remaining leases of a failed attempt to the next node, or backs off if all nodes were tried. */
     private void tryNext(Attempt attempt) {
         if (current.equals(attempt.node)) {
             current = after(current);
@@ -386,7 +386,7 @@ public final class LeaseKeeper {
         }
     }
 
-    /** A node fell silent or broke off: every attempt with it has failed. */
+    /** Fails all pending attempts at a node whose stream broke or timed out. */
     private void giveUp(String node) {
         removeAll(node).forEach(this::tryNext);
     }
@@ -401,7 +401,7 @@ public final class LeaseKeeper {
             }
         }
         lost.stream()
-                .filter(attempt -> !attempt.timedOut) // those that did are counted
+                .filter(attempt -> !attempt.timedOut) // timed-out attempts are already counted
                 .forEach(attempt -> counts.unanswered(attempt.leases.size()));
         return lost;
     }
@@ -425,7 +425,7 @@ public final class LeaseKeeper {
         return lease.renewedNanos + (long) (third * (1 - JITTER * chance));
     }
 
-    /** A pause between two rounds over all nodes: half of the longest for sure, the rest by chance. */
+    /** Delays a lease's next round over all nodes by a random 50% to 100% of its attempt timeout. */
     private void rest(KeptLease lease, double chance) {
         lease.attempt = null;
         double longest = lease.attemptNanos();
@@ -438,7 +438,7 @@ public final class LeaseKeeper {
         dues.add(due);
     }
 
-    /** Makes sure that a tick comes when something is to be done, and none when nothing is. */
+    /** Schedules a tick for the next due renewal or timeout. Schedules none if there is no work. */
     private void planTick() {
         if (dues.isEmpty() && outstanding.isEmpty()) {
             return;
@@ -447,7 +447,7 @@ public final class LeaseKeeper {
         long next = Math.max(0, nextConcernNanos(now) - now);
         long delay = Math.max(TICK_NANOS, next);
         if (plannedNanos != null && plannedNanos - (now + delay) <= 0) {
-            return; // the planned tick comes early enough, and plans again
+            return; // the scheduled tick is early enough, and schedules the next one
         }
         plannedNanos = now + delay;
         long mine = ++plan;
@@ -470,7 +470,7 @@ public final class LeaseKeeper {
         return next;
     }
 
-    /** A holder's defect is the holder's: the other leases go on. */
+    /** Calls a lease's listener and logs any exception, so that other leases are not affected. */
     private static void tell(KeptLease lease, Consumer<LeaseHolder> news) {
         try {
             news.accept(lease.holder);
@@ -484,16 +484,16 @@ public final class LeaseKeeper {
         final long ttlNanos;
         final LeaseHolder holder;
         ClusterIdentity cluster;
-        long renewedNanos; // when the last renewal answered was sent
+        long renewedNanos; // send time of the last successful renewal
 
         @Nullable
-        Attempt attempt; // the one that is waited for
+        Attempt attempt; // the attempt in flight, if any
 
         @Nullable
-        Due due; // the entry that counts; others are void
+        Due due; // the current queue entry; any others are stale
 
         boolean dropped;
-        int denials; // since it was renewed last
+        int denials; // since the last successful renewal
 
         KeptLease(long id, ClusterIdentity cluster, long ttlNanos, long renewedNanos, LeaseHolder holder) {
             this.id = id;
@@ -503,7 +503,9 @@ public final class LeaseKeeper {
             this.holder = holder;
         }
 
-        /** Also learns the founding id of a cluster that had none when it granted the lease. */
+        /**
+         * Returns true if the lease id is valid in the responding cluster. Also records a bootstrap id that was assigned after the grant.
+         */
         boolean belongsTo(ClusterIdentity answering) {
             if (answering.continues(cluster)) {
                 cluster = answering;
@@ -516,7 +518,7 @@ public final class LeaseKeeper {
         }
     }
 
-    /** Compared by identity: a lease has one entry that counts, and maybe void ones with the same time. */
+    /** An entry in the queue of due renewals. Compared by identity, because a lease may also have stale entries with the same time. */
     private static final class Due implements Comparable<Due> {
         final long atNanos;
         final KeptLease lease;
@@ -536,7 +538,7 @@ public final class LeaseKeeper {
         final long correlationId;
         final String node;
         final List<KeptLease> leases;
-        final int turn; // of the nodes in this round: 1 is the first
+        final int turn; // number of nodes tried in this round, including this one
         final long sentNanos;
         final long timeoutNanos;
         boolean timedOut;

@@ -7,13 +7,13 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to do when a registration was sent and the registry no longer remembers its outcome: an outage came between that
- * lasted longer than outcomes are kept. Registering again without a condition could fence a newer holder; not
- * registering would leave a healthy process out. Who holds the instance now tells the cases apart.
+ * Decides how to proceed if an outage outlasted the deduplication window, so that the outcome of a Register request is lost. Registering
+ * again unconditionally could fence a newer registration, and not registering would leave a healthy process out. The instance's current
+ * registration distinguishes the cases.
  *
- * @param fenced true when a newer registration holds the instance
- * @param adopted the registration, when it did take effect after all
- * @param condition otherwise: the condition under which registering again fences nobody who came later
+ * @param fenced true if a newer registration has replaced the instance
+ * @param adopted the registered instance, if the lost request was applied
+ * @param condition otherwise, the precondition under which registering again cannot fence a newer registration
  */
 record LostRegistration(
         boolean fenced,
@@ -21,11 +21,11 @@ record LostRegistration(
         @Nullable RegisterCondition condition) {
 
     /**
-     * Decides.
+     * Decides from the instance's current registration.
      *
      * @param lost the request whose outcome is lost
-     * @param previousLeaseId the lease held before; 0 when there was none
-     * @param holder who holds the instance now; null when nobody does
+     * @param previousLeaseId this client's previous lease, or 0 if it had none
+     * @param holder the currently registered instance, or null if there is none
      */
     static LostRegistration of(RegisterRequest lost, long previousLeaseId, @Nullable Instance holder) {
         if (holder == null) {
@@ -39,8 +39,8 @@ record LostRegistration(
                     ? new LostRegistration(true, null, null)
                     : new LostRegistration(false, null, RegisterCondition.previousLease(holder.getLeaseId()));
         }
-        // Registered since: by the lost request, if it says what that request said. Two processes cannot take calls at
-        // one address.
+        // Registered after the lost request was issued. Equal endpoints and metadata identify that request, because two
+        // processes cannot serve the same address.
         return isSame(lost.getInstance(), holder.getSpec())
                 ? new LostRegistration(false, holder, null)
                 : new LostRegistration(true, null, null);

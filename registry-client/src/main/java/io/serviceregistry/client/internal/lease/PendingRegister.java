@@ -5,16 +5,14 @@ import io.serviceregistry.client.RegisterCondition;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RequestId;
 
-/**
- * A registration underway: what was sent, and whether it may have been applied. Confined to the scheduler's thread.
- */
+/** A Register request in flight, and whether it may have been applied. Confined to the scheduler's thread. */
 final class PendingRegister {
 
     final RegisterRequest request;
     final InstanceSpec spec;
-    final long version; // of the spec
+    final long version; // version of the desired spec
     final RegisterCondition condition;
-    /** True when an earlier registration of ours may have been applied: whoever is there now, came later. */
+    /** True if this request follows one with a lost outcome. A conflicting registration is then a newer one, and fences this client. */
     final boolean reclaiming;
 
     final long firstSentNanos;

@@ -2,7 +2,7 @@ package io.serviceregistry.client.internal.lease;
 
 import io.serviceregistry.client.RegistrationCounters;
 
-/** Counts what a registration has seen. Thread-safe. */
+/** Counts the renewals, recoveries and re-registrations of one registration. Thread-safe. */
 final class RenewalCounts {
 
     private long renewals;

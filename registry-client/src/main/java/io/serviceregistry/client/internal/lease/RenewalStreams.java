@@ -3,16 +3,16 @@ package io.serviceregistry.client.internal.lease;
 import java.util.List;
 
 /**
- * Port: one stream of renewals per node. The real one is gRPC; the simulated one is a script.
+ * Sends lease renewals over one stream per node. Implemented over gRPC, and by a scripted fake in tests.
  *
- * <p>Called on the scheduler's thread; answers come back through {@link LeaseKeeper#answered} and
- * {@link LeaseKeeper#broken} on the same thread, never before the call that caused them has returned.
+ * <p>Called on the scheduler's thread. Results are delivered to {@link LeaseKeeper#answered} and {@link LeaseKeeper#broken} on the same
+ * thread, but never before the call that caused them has returned.
  */
 public interface RenewalStreams {
 
-    /** Sends one request to a node, over the node's stream, which is opened when there is none. Never blocks. */
+    /** Sends a renewal request on the stream to a node, and opens the stream if needed. Never blocks. */
     void send(String node, long correlationId, List<Long> leaseIds);
 
-    /** Gives the node's stream up; the next request opens another. Nothing of the old one comes back. */
+    /** Cancels the stream to a node and discards its pending responses. The next request opens a new stream. */
     void reset(String node);
 }

@@ -14,8 +14,7 @@ import io.serviceregistry.proto.v1.UpdateRequest;
 import java.util.Optional;
 
 /**
- * Tells the registry what it does not know yet of a registered instance: one update at a time, until nothing is
- * missing.
+ * Sends the spec changes of a registered instance to the registry, one update at a time, until none is pending.
  *
  * <p>Confined to the scheduler's thread.
  */
@@ -26,7 +25,7 @@ final class SpecUpdates {
     private final Era era;
     private final Runnable onReplaced;
     private final Runnable onLeaseLost;
-    private long leaseId; // 0 while nothing is registered
+    private long leaseId; // 0 while the instance is not registered
     private boolean underway;
 
     SpecUpdates(DesiredSpec desired, RegistrationCalls calls, Era era, Runnable onReplaced, Runnable onLeaseLost) {
@@ -37,19 +36,19 @@ final class SpecUpdates {
         this.onLeaseLost = onLeaseLost;
     }
 
-    /** A registration was granted, and with it an era begins in which updates carry its lease. */
+    /** Starts sending updates with a newly granted lease. */
     void begin(long grantedLeaseId) {
         leaseId = grantedLeaseId;
         underway = false;
         tell();
     }
 
-    /** There is nothing to update any more. The era is over, or about to be. */
+    /** Stops sending updates. Called when the registration's epoch ends. */
     void stop() {
         leaseId = 0;
     }
 
-    /** Sends what is missing, if anything is and nothing is underway. */
+    /** Sends the pending changes, unless there are none or an update is in flight. */
     void tell() {
         if (underway || leaseId == 0) {
             return;
@@ -95,7 +94,7 @@ final class SpecUpdates {
         }
     }
 
-    /** Under another id: what an update says is absolute, so that applying it twice is applying it once. */
+    /** Retries with a new request id. This is safe, because an update sets absolute values and is therefore idempotent. */
     private void again() {
         underway = false;
         era.retry(this::tell);

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a registration: set by one thread, read and awaited by any. */
+/** Holds the state of a registration. One thread sets it, and any thread may read it or wait for it. */
 public final class StateCell {
 
     private RegistrationState current;
@@ -17,17 +17,16 @@ public final class StateCell {
         this.current = initial;
     }
 
-    /** The state now. */
     public synchronized RegistrationState current() {
         return current;
     }
 
-    /** Why the caller was refused, until it is registered again. */
+    /** Returns the last access error, if any. It is cleared when the instance is registered again. */
     public synchronized Optional<AccessRefusedException> refusal() {
         return Optional.ofNullable(refusal);
     }
 
-    /** Waits until the state is one of those wanted, or time is up, and answers the state then. */
+    /** Waits until the state matches {@code wanted} or the timeout elapses, and returns the state at that time. */
     public synchronized RegistrationState await(Predicate<RegistrationState> wanted, long timeoutNanos)
             throws InterruptedException {
         long deadline = System.nanoTime() + timeoutNanos;

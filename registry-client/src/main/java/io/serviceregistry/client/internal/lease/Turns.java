@@ -7,19 +7,20 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Lets a bounded number of registrations be underway, in the order in which they came. A lease runs from its grant. Among a thousand
- * calls at once its answer and its first renewal wait for seconds, and attempts that time out add to the crowd.
+ * Limits the number of concurrent Register requests, and admits waiting ones in FIFO order. A lease starts when it is granted. With a
+ * thousand concurrent calls, its response and first renewal would be delayed by seconds, and retries of timed-out attempts would add more
+ * load.
  *
  * <p>Confined to the scheduler's thread.
  */
 public final class Turns {
-    /** Enough to fill a round of the log. */
+    /** Maximum number of concurrent Register requests. Enough to fill one batch of the Raft log. */
     static final int AT_ONCE = 64;
 
     private final Set<Era> underway = new HashSet<>();
     private final Map<Era, Runnable> waiting = new LinkedHashMap<>();
 
-    /** True if it is its turn now. Otherwise it waits, and {@code later} runs when its turn has come. */
+    /** Returns true if a permit was acquired. Otherwise queues the request, and runs the callback when a permit is granted. */
     boolean take(Era who, Runnable later) {
         if (underway.size() < AT_ONCE) {
             underway.add(who);
@@ -29,7 +30,7 @@ public final class Turns {
         return false;
     }
 
-    /** Gives up a turn or the wait for one, if there is any. */
+    /** Releases the epoch's permit, or cancels its wait for one. Does nothing if it has neither. */
     void leave(Era who) {
         waiting.remove(who);
         if (underway.remove(who) && !waiting.isEmpty()) {

@@ -1,8 +1,8 @@
 /**
- * Staying registered: leases renewed in time, registrations that come back by themselves and know when they must not.
+ * Keeps instances registered: renews leases, and registers again after a lost lease unless a newer registration has replaced it.
  *
- * <p>Confined to one thread, that of the {@link io.serviceregistry.client.internal.call.Scheduler} passed in, which
- * also tells the time: everything here runs in virtual time as well as in real time.
+ * <p>Confined to the thread of the injected {@link io.serviceregistry.client.internal.call.Scheduler}, which is also the clock, so tests
+ * can run this package in virtual time.
  */
 @NullMarked
 package io.serviceregistry.client.internal.lease;

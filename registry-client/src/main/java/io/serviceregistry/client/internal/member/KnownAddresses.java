@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * What is known of addresses: the configured ones, which are never forgotten, those that members have, and which node
- * was met at which. An address that only the cluster names is used once its node was met there, and only for a node that
- * no configured address leads to: members may have names that mean nothing where this client is.
+ * Tracks the configured addresses, which are never removed, the advertised addresses of members, and which node responded at which address.
+ * An advertised address is used only after its node has responded there, and only if no configured address reaches that node, because
+ * members may advertise names that this client cannot resolve.
  */
 final class KnownAddresses {
 
@@ -25,7 +25,7 @@ final class KnownAddresses {
         this.configured = List.copyOf(configured);
     }
 
-    /** The members are now these: addresses by node id. What was known of others is forgotten. */
+    /** Replaces the member list, given as addresses by node id, and forgets the learned addresses that are no longer in it. */
     void members(Map<String, String> addressById) {
         members.clear();
         members.putAll(addressById);
@@ -35,17 +35,17 @@ final class KnownAddresses {
                                 .equals(address));
     }
 
-    /** A node was met at an address. */
+    /** Records that a node responded at an address. */
     void met(String address, String nodeId) {
         met.put(address, nodeId);
     }
 
-    /** Configured addresses of which it is not known that they lead to a member. */
+    /** Returns the configured addresses that are not known to reach a cluster member. */
     List<String> doubtful() {
         return configured.stream().filter(address -> !leadsToMember(address)).toList();
     }
 
-    /** Addresses of members to which none is known to lead. */
+    /** Returns the advertised addresses of the members that no known address reaches. */
     List<String> unmet() {
         Set<String> reached = new HashSet<>(met.values());
         List<String> unmet = new ArrayList<>();
@@ -57,7 +57,7 @@ final class KnownAddresses {
         return unmet;
     }
 
-    /** The member that is said to be at an address; empty when none is. */
+    /** Returns the id of the member that advertises an address, or an empty string if there is none. */
     String memberAt(String address) {
         return members.entrySet().stream()
                 .filter(member -> member.getValue().equals(address))
@@ -67,8 +67,8 @@ final class KnownAddresses {
     }
 
     /**
-     * The addresses to use: in the order that they had, new ones at random places among them, and configured ones that lead to
-     * no member last.
+     * Returns the addresses to use. Existing ones keep their order, new ones are inserted at random positions, and configured ones that
+     * reach no member come last.
      */
     List<String> ring(Collection<String> before, RandomGenerator random) {
         List<String> ring = new ArrayList<>(before);

@@ -22,28 +22,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the members of the cluster: asks for them now and then, and soon after a node has failed, and gives the selector
- * the ring of addresses that follows. Begins when a node has answered for the first time.
+ * Polls the cluster's member list periodically and soon after a node failure, and updates the addresses of the node selector. Polling
+ * starts after the first response from any node.
  *
- * <p>An answer older than one before it, by its place in the log, says nothing: a node that was removed, or cut off, goes on
- * telling what it knew. Only when no newer one comes for minutes is it taken: the cluster may have been set back.
+ * <p>A response with a lower log index than an earlier one is ignored, because a removed or partitioned node keeps reporting an outdated
+ * list. It is accepted only if no newer one arrives for several minutes, in case the cluster was rolled back.
  *
- * <p>Decisions are made on the scheduler's thread; nothing here blocks.
+ * <p>Runs on the scheduler's thread and never blocks.
  */
 public final class MemberDiscovery implements NodeSelector.Witness {
 
-    /** Long enough for ten thousand clients to cost the cluster little. */
+    /** Minimum polling interval. Long enough that ten thousand clients put little load on the cluster. */
     static final long SHORTEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** After the first answer and after failures; the clients of a node that fails do not all ask at once. */
+    /** Minimum of the random delay before the first poll and after a failure, which keeps a failed node's clients from polling at once. */
     static final long SHORTEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long OLDER_COUNTS_AFTER_NANOS = TimeUnit.MINUTES.toNanos(5);
-    private static final int MAX_MEMBERS = 64; // they come from the wire; no cluster has more
+    private static final int MAX_MEMBERS = 64; // bounds the members taken from a response
 
     private static final Logger log = LoggerFactory.getLogger(MemberDiscovery.class);
 
@@ -55,13 +55,13 @@ public final class MemberDiscovery implements NodeSelector.Witness {
     private final Set<String> toldUnreachable = new HashSet<>();
     private volatile boolean begun;
     private boolean underWay;
-    private long plan; // names the planned look; earlier plans are void
+    private long plan; // id of the scheduled poll; polls with older ids are ignored
     private long plannedNanos;
     private long lookedNanos;
     private @Nullable ResponseHeader newest;
     private long newestNanos;
 
-    /** Follows the members of the cluster that the {@code configured} addresses lead to. */
+    /** Creates a poller for the cluster at the {@code configured} addresses. */
     public MemberDiscovery(
             List<String> configured,
             NodeSelector selector,
@@ -80,7 +80,7 @@ public final class MemberDiscovery implements NodeSelector.Witness {
         if (!begun) {
             loop.execute(() -> {
                 if (!begun) {
-                    begun = true; // first: what fails from here on is done again
+                    begun = true; // set first: recovery retries any failure from here on
                     lookIn(between(SHORTEST_WAIT_NANOS, LONGEST_WAIT_NANOS));
                 }
             });
@@ -154,12 +154,12 @@ public final class MemberDiscovery implements NodeSelector.Witness {
         }
         known.members(members);
         toldUnreachable.retainAll(members.values());
-        // First where the configured addresses lead: then those of members need not be tried for what is reached
-        // already.
+        // Identify the configured addresses first, so that the advertised addresses of the nodes they reach need not be
+        // tried.
         greet(known.doubtful(), () -> greet(known.unmet(), this::use));
     }
 
-    /** Asks each who it is, and goes on when all have answered or failed. */
+    /** Requests the node id from each address, and runs {@code next} once all have responded or failed. */
     private void greet(List<String> addresses, Runnable next) {
         List<CompletableFuture<?>> all = new ArrayList<>();
         for (String address : addresses) {

@@ -5,15 +5,15 @@ import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
-/** Port: the cluster, asked for its members, and nodes, asked who they are. */
+/** Lists the cluster's members and identifies the node at an address. */
 public interface MemberSource {
 
-    /** The members, as any node in use knows them. */
+    /** Returns the member list from any node in use. */
     CompletableFuture<ListMembersResponse> members();
 
-    /** What the node at an address says of itself; fails when the address means nothing here, or nobody answers in time. */
+    /** Returns a response header from the node at an address. Fails if the host cannot be resolved or the node does not respond in time. */
     CompletableFuture<ResponseHeader> greet(String address);
 
-    /** Connections to other nodes than these are not needed any more; what is under way there may end. */
+    /** Releases the connections to nodes other than these. Calls in flight on them may finish. */
     void keepOnly(Collection<String> addresses);
 }

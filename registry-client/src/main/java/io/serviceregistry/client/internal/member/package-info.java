@@ -1,7 +1,7 @@
 /**
- * Which nodes there are: what a running cluster says of its members, as addresses that this client can reach.
+ * Discovers the members of a running cluster and the addresses at which this client can reach them.
  *
- * <p>Confined to one thread, that of the {@link io.serviceregistry.client.internal.call.Scheduler} passed in.
+ * <p>Confined to the thread of the injected {@link io.serviceregistry.client.internal.call.Scheduler}.
  */
 @NullMarked
 package io.serviceregistry.client.internal.member;

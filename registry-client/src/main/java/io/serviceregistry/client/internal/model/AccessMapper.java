@@ -25,11 +25,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Rights and the history, between what the wire carries and what applications see. */
+/** Converts access control and change history messages between protobuf and the public client types. */
 public final class AccessMapper {
     private AccessMapper() {}
 
-    /** Without its request id. */
+    /** Builds a SetGrant request without a request id. */
     public static SetGrantRequest.Builder setGrant(GrantRequest grant) {
         SetGrantRequest.Builder request =
                 SetGrantRequest.newBuilder().setWho(grant.who()).setTokenHash(grant.tokenHash());
@@ -48,12 +48,11 @@ public final class AccessMapper {
         return request;
     }
 
-    /** Without its request id. */
+    /** Builds a SetAccessMode request without a request id. */
     public static SetAccessModeRequest.Builder setAccessMode(AccessMode mode) {
         return SetAccessModeRequest.newBuilder().setMode(Enums.ACCESS_MODE.toWire(mode));
     }
 
-    /** Asks for a page of grants. */
     public static ListGrantsRequest listGrants(String pageToken, ReadOptions read) {
         return ListGrantsRequest.newBuilder()
                 .setPageToken(pageToken)
@@ -61,7 +60,6 @@ public final class AccessMapper {
                 .build();
     }
 
-    /** Asks for a page of the history. */
     public static ListHistoryRequest listHistory(HistoryQuery query) {
         return ListHistoryRequest.newBuilder()
                 .setNamespace(query.namespace())
@@ -73,7 +71,6 @@ public final class AccessMapper {
                 .build();
     }
 
-    /** Who the caller is. */
     public static Identity identity(WhoAmIResponse answer) {
         return new Identity(
                 AnswerMapper.header(answer.getHeader()),
@@ -82,7 +79,6 @@ public final class AccessMapper {
                 mode(answer.getMode()));
     }
 
-    /** A page of grants. */
     public static GrantPage grants(ListGrantsResponse answer) {
         return new GrantPage(
                 AnswerMapper.header(answer.getHeader()),
@@ -93,7 +89,6 @@ public final class AccessMapper {
                 answer.getNextPageToken());
     }
 
-    /** Who lacks a right at one node. */
     public static MissingRights missingRights(ListMissingRightsResponse answer) {
         return new MissingRights(
                 AnswerMapper.header(answer.getHeader()),
@@ -110,7 +105,6 @@ public final class AccessMapper {
                 answer.getIncomplete());
     }
 
-    /** A page of the history. */
     public static HistoryPage history(ListHistoryResponse answer) {
         return new HistoryPage(
                 AnswerMapper.header(answer.getHeader()),
@@ -127,7 +121,7 @@ public final class AccessMapper {
                 answer.getNextPageToken());
     }
 
-    /** A node that knows no rights is open. */
+    /** Converts the access mode. An older node without access control reports none, which maps to OPEN (not enforced). */
     static AccessMode mode(io.serviceregistry.proto.v1.AccessMode mode) {
         return mode == io.serviceregistry.proto.v1.AccessMode.ACCESS_MODE_UNSPECIFIED
                 ? AccessMode.OPEN

@@ -43,12 +43,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Answers, from what the wire carries to what applications see. */
+/** Converts protobuf responses to the public client types. */
 public final class AnswerMapper {
 
     private AnswerMapper() {}
 
-    /** Where and when. */
     public static AnswerHeader header(ResponseHeader header) {
         return new AnswerHeader(
                 header.getClusterId(),
@@ -63,18 +62,16 @@ public final class AnswerMapper {
                 header.hasAgeMillis() ? Duration.ofMillis(header.getAgeMillis()) : null);
     }
 
-    /** A granted registration. */
     public static GrantedLease grantedLease(RegisterResponse answer) {
         return new GrantedLease(
                 header(answer.getHeader()), answer.getLeaseId(), Duration.ofMillis(answer.getTtlMillis()));
     }
 
-    /** The outcomes of renewals. */
     public static Renewals renewals(RenewResponse answer) {
         return new Renewals(header(answer.getHeader()), outcomes(answer.getRenewalsList()));
     }
 
-    /** Outcomes by lease id, in the order given. */
+    /** Returns the renewal status by lease id, in the order of the list. */
     public static Map<Long, RenewalStatus> outcomes(List<Renewal> renewals) {
         Map<Long, RenewalStatus> outcomes = new LinkedHashMap<>();
         for (Renewal renewal : renewals) {
@@ -83,14 +80,12 @@ public final class AnswerMapper {
         return outcomes;
     }
 
-    /** A changed instance. */
     public static UpdateAnswer update(UpdateResponse answer) {
         return new UpdateAnswer(header(answer.getHeader()), answer.getModifiedRevision());
     }
 
-    /** The instances of a service. */
     public static ServiceInstances instances(DiscoverResponse answer) {
-        // An empty page that gives no reason is one after others.
+        // An empty page without a reason is a later page of a non-empty result.
         boolean noneMatches = answer.getEmptyReason() != EmptyReason.EMPTY_REASON_UNSPECIFIED;
         return new ServiceInstances(
                 header(answer.getHeader()),
@@ -104,12 +99,11 @@ public final class AnswerMapper {
                 answer.getNextPageToken());
     }
 
-    /** One instance. */
     public static InstanceAnswer instance(GetInstanceResponse answer) {
         return new InstanceAnswer(header(answer.getHeader()), InstanceMapper.instance(answer.getInstance()));
     }
 
-    /** A page of overrides; those on what this library does not know are left out. */
+    /** Converts a page of status overrides, and omits those with a scope that this library does not recognize. */
     public static OverridePage overrides(ListOverridesResponse answer) {
         return new OverridePage(
                 header(answer.getHeader()),
@@ -122,7 +116,6 @@ public final class AnswerMapper {
                 answer.getNextPageToken());
     }
 
-    /** A page of services. */
     public static ServicePage services(ListServicesResponse answer) {
         return new ServicePage(
                 header(answer.getHeader()),
@@ -130,7 +123,6 @@ public final class AnswerMapper {
                 answer.getNextPageToken());
     }
 
-    /** A page of namespaces. */
     public static NamespacePage namespaces(ListNamespacesResponse answer) {
         return new NamespacePage(
                 header(answer.getHeader()),
@@ -146,14 +138,12 @@ public final class AnswerMapper {
                 answer.getNextPageToken());
     }
 
-    /** An override that was set. */
     public static OverrideAnswer override(SetOverrideResponse answer) {
         return new OverrideAnswer(
                 header(answer.getHeader()),
                 answer.hasRegistered() ? OptionalLong.of(answer.getRegistered()) : OptionalLong.empty());
     }
 
-    /** The state of a node. */
     public static NodeStatus status(StatusResponse answer) {
         return new NodeStatus(
                 header(answer.getHeader()),
@@ -190,7 +180,7 @@ public final class AnswerMapper {
                 tls.getPlaintextBeyondLoopback());
     }
 
-    /** A node that knows no levels is at the first. */
+    /** Returns the feature level. An older node that reports none is at level 1. */
     private static int level(int told) {
         return Math.max(1, told);
     }
@@ -200,7 +190,6 @@ public final class AnswerMapper {
                 divergence.getLogIndex(), divergence.getDigest(), divergence.getMajorityDigest());
     }
 
-    /** The members of the cluster. */
     public static Members members(ListMembersResponse answer) {
         return new Members(
                 header(answer.getHeader()),

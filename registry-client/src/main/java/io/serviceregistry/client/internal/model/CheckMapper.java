@@ -6,7 +6,7 @@ import io.serviceregistry.client.Probe;
 import io.serviceregistry.proto.v1.ProbeKind;
 import java.time.Duration;
 
-/** Checks and their probes, to what the wire carries and back. */
+/** Converts health checks and their probes between protobuf and the public client types. */
 final class CheckMapper {
     private CheckMapper() {}
 
@@ -20,8 +20,8 @@ final class CheckMapper {
         if (check.probe() != null) {
             wire.setProbe(toWire(check.probe()));
         }
-        // Beside a probe, no status means critical. A node too old for probes refuses that,
-        // where it would else drop the probe and keep the instance DOWN for ever.
+        // With a probe, an unset status means CRITICAL. A node too old for probes rejects an unset status. Otherwise it
+        // would ignore the probe and leave the instance DOWN forever.
         if (check.probe() == null || check.status() != CheckStatus.CRITICAL) {
             wire.setStatus(Enums.CHECK_STATUS.toWire(check.status()));
         }

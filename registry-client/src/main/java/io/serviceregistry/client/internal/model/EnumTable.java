@@ -4,8 +4,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Pairs the constants of a wire enum with those of a public one by their names: {@code NODE_ROLE_LEADER} and
- * {@code LEADER}. Wire constants without a counterpart, those of later schemas included, become the fallback.
+ * Maps the constants of a protobuf enum to those of a public enum by name, such as {@code NODE_ROLE_LEADER} to {@code LEADER}. Protobuf
+ * constants without a counterpart, including those of newer schemas, map to the fallback.
  *
  * <p>Immutable.
  */

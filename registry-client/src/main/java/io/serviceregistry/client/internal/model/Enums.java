@@ -16,7 +16,7 @@ import io.serviceregistry.client.TlsMode;
 import io.serviceregistry.client.Verb;
 import io.serviceregistry.proto.v1.ProbeKind;
 
-/** One table for each enum that crosses the wire. */
+/** The mappings between protobuf enums and the client's public enums. */
 final class Enums {
 
     static final EnumTable<io.serviceregistry.proto.v1.ReportedStatus, ReportedStatus> REPORTED_STATUS =

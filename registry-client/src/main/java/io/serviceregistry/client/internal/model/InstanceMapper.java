@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 
-/** Instances, from what the wire carries to what applications see. */
+/** Converts protobuf instances to the public client types. */
 final class InstanceMapper {
 
     private InstanceMapper() {}
@@ -67,14 +67,14 @@ final class InstanceMapper {
         return new LeasePolicy(ttl, removeAfter);
     }
 
-    /** A node that knows no scopes leaves them out. */
+    /** Converts an instance's status override. An older node sends no scope, which means that the override applies to the instance. */
     private static StatusOverride overrideOn(io.serviceregistry.proto.v1.Instance wire) {
         OverrideScope scope = scope(wire.getOverride())
                 .orElseGet(() -> OverrideScope.instance(key(wire.getSpec().getKey())));
         return override(wire.getOverride(), scope);
     }
 
-    /** What an override is on, if it is something that this library knows. */
+    /** Returns the scope of a status override, or empty if it is unset or this library does not recognize it. */
     static Optional<OverrideScope> scope(io.serviceregistry.proto.v1.Override wire) {
         return switch (wire.getScopeCase()) {
             case INSTANCE -> Optional.of(OverrideScope.instance(key(wire.getInstance())));

@@ -30,12 +30,11 @@ import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.ZoneKey;
 
-/** Requests, from what applications say to what the wire carries. Request ids are set by whoever sends them. */
+/** Builds protobuf requests from the public client types. The sender sets the request id. */
 public final class RequestMapper {
 
     private RequestMapper() {}
 
-    /** A registration. */
     public static RegisterRequest.Builder register(InstanceSpec spec, RegisterCondition condition) {
         RegisterRequest.Builder request = RegisterRequest.newBuilder().setInstance(spec(spec));
         if (condition.absent()) {
@@ -46,7 +45,7 @@ public final class RequestMapper {
         return request;
     }
 
-    /** A change; what is null stays absent. */
+    /** Builds an Update request. Null fields of {@code update} are left unset. */
     public static UpdateRequest.Builder update(InstanceUpdate update) {
         UpdateRequest.Builder request = UpdateRequest.newBuilder()
                 .setKey(key(update.key()))
@@ -69,7 +68,7 @@ public final class RequestMapper {
         return request;
     }
 
-    /** The result of one check; lease id 0 means whoever holds the instance. */
+    /** Builds a ReportCheck request. Lease id 0 matches any registration of the instance. */
     public static ReportCheckRequest.Builder reportCheck(
             InstanceKey key, long leaseId, String name, CheckStatus status, String output) {
         return ReportCheckRequest.newBuilder()
@@ -80,12 +79,11 @@ public final class RequestMapper {
                 .setOutput(output);
     }
 
-    /** A removal; lease id 0 means whoever holds it. */
+    /** Builds a Deregister request. Lease id 0 matches any registration of the instance. */
     public static DeregisterRequest.Builder deregister(InstanceKey key, long leaseId) {
         return DeregisterRequest.newBuilder().setKey(key(key)).setLeaseId(leaseId);
     }
 
-    /** The instances of a service. */
     public static DiscoverRequest discover(ServiceQuery query) {
         DiscoverRequest.Builder request = DiscoverRequest.newBuilder()
                 .setNamespace(query.namespace())
@@ -103,7 +101,6 @@ public final class RequestMapper {
         return request.build();
     }
 
-    /** One instance. */
     public static GetInstanceRequest getInstance(InstanceKey key, ReadOptions read) {
         return GetInstanceRequest.newBuilder()
                 .setKey(key(key))
@@ -111,7 +108,6 @@ public final class RequestMapper {
                 .build();
     }
 
-    /** A page of services. */
     public static ListServicesRequest listServices(ServicesQuery query) {
         return ListServicesRequest.newBuilder()
                 .setNamespace(query.namespace())
@@ -121,7 +117,6 @@ public final class RequestMapper {
                 .build();
     }
 
-    /** A page of namespaces. */
     public static ListNamespacesRequest listNamespaces(NamespacesQuery query) {
         return ListNamespacesRequest.newBuilder()
                 .setPageSize(query.pageSize())
@@ -130,7 +125,6 @@ public final class RequestMapper {
                 .build();
     }
 
-    /** An operator's override. */
     public static SetOverrideRequest.Builder setOverride(OverrideRequest override) {
         SetOverrideRequest.Builder request = SetOverrideRequest.newBuilder()
                 .setStatus(Enums.EFFECTIVE_STATUS.toWire(override.status()))
@@ -148,7 +142,6 @@ public final class RequestMapper {
         return request.setKey(key(((OverrideScope.OfInstance) override.scope()).key()));
     }
 
-    /** The end of an override. */
     public static ClearOverrideRequest.Builder clearOverride(OverrideScope scope) {
         ClearOverrideRequest.Builder request = ClearOverrideRequest.newBuilder();
         if (scope instanceof OverrideScope.OfService on) {
@@ -160,7 +153,6 @@ public final class RequestMapper {
         return request.setKey(key(((OverrideScope.OfInstance) scope).key()));
     }
 
-    /** A page of overrides. */
     public static ListOverridesRequest listOverrides(OverridesQuery query) {
         return ListOverridesRequest.newBuilder()
                 .setNamespace(query.namespace())
@@ -184,7 +176,6 @@ public final class RequestMapper {
                 .build();
     }
 
-    /** The name of an instance. */
     public static io.serviceregistry.proto.v1.InstanceKey key(InstanceKey key) {
         return io.serviceregistry.proto.v1.InstanceKey.newBuilder()
                 .setNamespace(key.namespace())
@@ -226,7 +217,6 @@ public final class RequestMapper {
         return wire.build();
     }
 
-    /** How fresh an answer must be. */
     public static io.serviceregistry.proto.v1.ReadOptions read(ReadOptions read) {
         io.serviceregistry.proto.v1.ReadOptions.Builder wire = io.serviceregistry.proto.v1.ReadOptions.newBuilder()
                 .setConsistency(Enums.CONSISTENCY.toWire(read.consistency()))

@@ -16,19 +16,19 @@ import io.serviceregistry.proto.v1.WatchedService;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Watches, between what the wire carries and what applications see. */
+/** Converts watch requests and responses between protobuf and the public client types. */
 public final class WatchMapper {
 
     private WatchMapper() {}
 
-    /** A watch that begins with a snapshot, as fresh as this. */
+    /** Builds a watch request that starts with a snapshot at the given read consistency. */
     public static WatchRequest begin(WatchQuery query, ReadOptions read) {
         return request(query, read).build();
     }
 
     /**
-     * A watch that goes on from a revision. On a node that has come that far it needs no majority: what it knows is better
-     * than nothing, and its bookmarks say how old that is.
+     * Builds a watch request that resumes from a revision. It uses a local read, so a node that has reached the revision needs no quorum:
+     * stale data is better than none, and bookmarks report its age.
      */
     public static WatchRequest resume(WatchQuery query, ClusterIdentity cluster, long revision) {
         return request(query, ReadOptions.local())
@@ -48,12 +48,10 @@ public final class WatchMapper {
                 .setRead(RequestMapper.read(read));
     }
 
-    /** An instance of a snapshot. */
     public static Instance instance(io.serviceregistry.proto.v1.Instance wire) {
         return InstanceMapper.instance(wire);
     }
 
-    /** A change of one instance. */
     public static InstanceEvent event(WatchEvent wire) {
         EffectiveStatus previous =
                 wire.getPreviousStatusValue() == 0 ? null : Enums.EFFECTIVE_STATUS.toPublic(wire.getPreviousStatus());
@@ -69,7 +67,7 @@ public final class WatchMapper {
                 Enums.CHANGE_REASON.toPublic(wire.getReason()));
     }
 
-    /** Of each service that has no match and for which the registry said why: why. */
+    /** Returns, by service name, the reason that the registry gave for a service having no matching instance. */
     public static Map<String, EmptyReason> whyNone(WatchSynced synced) {
         return synced.getServicesList().stream()
                 .filter(service ->

@@ -12,12 +12,12 @@ import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Override;
 import java.util.List;
 
-/** Instances, back to what the wire carries, to be saved. What this library does not recognize is lost on the way. */
+/** Converts instances back to protobuf for the view cache file. Values that this library does not recognize are lost. */
 public final class WireInstances {
 
     private WireInstances() {}
 
-    /** The message that reads as this instance, without what changes with each renewal. */
+    /** Converts an instance to protobuf, without the fields that change on each renewal. */
     public static io.serviceregistry.proto.v1.Instance of(Instance instance) {
         io.serviceregistry.proto.v1.Instance.Builder wire = io.serviceregistry.proto.v1.Instance.newBuilder()
                 .setSpec(RequestMapper.spec(sendable(instance.spec())))

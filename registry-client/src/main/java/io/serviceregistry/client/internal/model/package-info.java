@@ -1,4 +1,4 @@
-/** Translates between the types applications see and those of the wire; decides nothing. */
+/** Converts between the public client types and protobuf messages. */
 @NullMarked
 package io.serviceregistry.client.internal.model;
 

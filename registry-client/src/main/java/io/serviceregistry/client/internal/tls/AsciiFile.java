@@ -9,17 +9,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * A file of credentials, as editors and shells leave it. No message quotes its content.
+ * A token, key or certificate file, in any of the encodings that editors and shells produce. Error messages never quote its content.
  *
- * @param role what it is for, in messages
- * @param path where it is
- * @param expected what it should hold, in messages
+ * @param role the purpose of the file, for error messages
+ * @param expected a description of the expected content, for error messages
  */
 public record AsciiFile(String role, Path path, String expected) {
-    private static final int MAX_BYTES = 4 << 20; // all public roots together have a quarter of a megabyte
+    private static final int MAX_BYTES = 4 << 20; // all public root CAs together take about 250 KB
     private static final String BYTE_ORDER_MARK = "^(\\xEF\\xBB\\xBF|\\xFF\\xFE|\\xFE\\xFF)";
 
-    /** What counts is ASCII, and so is UTF-16 without its zeros: also where PowerShell has appended it to UTF-8. */
+    /** Reads the file as ASCII. Dropping zero bytes also decodes UTF-16, even if PowerShell has appended it to a UTF-8 file. */
     public String text() {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
@@ -38,7 +37,7 @@ public record AsciiFile(String role, Path path, String expected) {
         }
     }
 
-    /** Says what is wrong with it. */
+    /** Returns an exception that names the file, the problem and the expected content. */
     public IllegalArgumentException wrong(String what) {
         return new IllegalArgumentException(role + ": " + path + ' ' + what + " (expected: " + expected + ')');
     }

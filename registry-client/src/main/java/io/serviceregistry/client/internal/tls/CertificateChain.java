@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Prepares the certificates of a file for TLS. The node has the same class, since the two modules share only schemas. */
+/** Orders a certificate chain and checks its key type. The node has a copy of this class, because the modules share only schemas. */
 final class CertificateChain {
     static final String SUPPORTED_KEYS = "a certificate for a key of RSA, Ed25519, or EC on P-256, P-384 or P-521";
 

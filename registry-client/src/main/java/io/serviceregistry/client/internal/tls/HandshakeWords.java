@@ -23,17 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the calls of one channel a {@link TlsFailure} as their cause when the two ends disagree about TLS. A failure that is certain is
- * also logged, once: watches and kept registrations try for ever, and nobody gets their exceptions.
+ * Sets a readable {@link TlsFailure} as the cause of calls that fail on a TLS mismatch between client and node. A definite TLS failure is
+ * also logged once, because watches and auto-renewed registrations retry forever and their exceptions never reach the application.
  *
  * <p>Thread-safe.
  */
 public final class HandshakeWords implements ClientInterceptor {
     private static final Logger log = LoggerFactory.getLogger(HandshakeWords.class);
 
-    private static final int MAX_LOGGED = 256; // addresses come from the wire as well
+    private static final int MAX_LOGGED = 256; // bounds the addresses taken from responses
 
-    /** Netty's words for a first frame that begins as an alert of TLS does. */
+    /** The text in Netty's error message if the first frame received is a TLS alert. */
     private static final String TLS_ALERT = "first 5 bytes: 1503";
 
     private final String address;
@@ -41,9 +41,9 @@ public final class HandshakeWords implements ClientInterceptor {
     private final Set<String> logged;
 
     /**
-     * For a channel to that address.
+     * Creates the interceptor for the channel to {@code address}.
      *
-     * @param logged what was logged so far, shared by a client's channels; thread-safe
+     * @param logged the failures logged so far, shared by all channels of a client; must be thread-safe
      */
     public HandshakeWords(String address, boolean speaksTls, Set<String> logged) {
         this.address = address;
@@ -75,7 +75,7 @@ public final class HandshakeWords implements ClientInterceptor {
         if (failure == null) {
             return status;
         }
-        failure.addSuppressed(status.asException()); // not a cause: the innermost of those is what people are shown
+        failure.addSuppressed(status.asException()); // not as a cause: users are shown the innermost cause
         if (logged.size() >= MAX_LOGGED) {
             logged.clear();
         }
@@ -107,7 +107,7 @@ public final class HandshakeWords implements ClientInterceptor {
 
     private static @Nullable TlsFailure ofPlaintext(Status status) {
         if (status.getCause() instanceof TlsFailure withheld) {
-            return new TlsFailure(String.valueOf(withheld.getMessage()), true); // a token that was not sent
+            return new TlsFailure(String.valueOf(withheld.getMessage()), true); // the token was withheld
         }
         if (causes(status).anyMatch(cause -> String.valueOf(cause.getMessage()).contains(TLS_ALERT))) {
             return new TlsFailure("the node requires TLS, and this client speaks plaintext", true);
@@ -118,7 +118,7 @@ public final class HandshakeWords implements ClientInterceptor {
                 : null;
     }
 
-    /** Which of these it is depends on whether this end was reading or writing. */
+    /** Returns true if the peer closed the connection. The error differs depending on whether the client was reading or writing. */
     private static boolean wasClosed(Status status) {
         return String.valueOf(status.getDescription()).startsWith("Network closed")
                 || causes(status)

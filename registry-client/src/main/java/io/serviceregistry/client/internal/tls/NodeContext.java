@@ -8,9 +8,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * What a channel holds in place of a context: gRPC asks it for an engine at each connection, and gets one of the current context.
+ * The SslContext of one channel. It creates each connection's engine from the latest reloaded context.
  *
- * <p>The engine is for the host given here, since gRPC takes all of {@code registry_n1:7401} for the host.
+ * <p>The engine uses the host given here, because gRPC would treat all of {@code registry_n1:7401} as the host.
  */
 final class NodeContext extends SslContext {
     private final Supplier<SslContext> current;

@@ -23,13 +23,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the JDK judge a node's certificate, and puts a refusal into words.
+ * Verifies a node's certificate with the JDK's trust manager, and gives readable reasons for a rejection.
  *
- * <p>The JDK refuses a host such as {@code registry_n1} whatever the certificate says, while container runtimes give such names and
- * OpenSSL takes them. For these the JDK judges the chain, and the certificate must have exactly that DNS name: no wildcard counts.
+ * <p>The JDK rejects a host such as {@code registry_n1} regardless of the certificate, although container runtimes assign such names and
+ * OpenSSL accepts them. For these hosts the JDK verifies only the chain, and the certificate must have exactly that DNS name. Wildcards do
+ * not match.
  */
 final class NodeTrust extends X509ExtendedTrustManager {
-    private static final int DNS_NAME = 2; // of GeneralName in RFC 5280
+    private static final int DNS_NAME = 2; // GeneralName tag in RFC 5280
     private static final int IP_ADDRESS = 7;
 
     private final X509ExtendedTrustManager jdk;
@@ -70,7 +71,8 @@ final class NodeTrust extends X509ExtendedTrustManager {
             jdk.checkServerTrusted(chain, authType, engine);
         } catch (CertificateException e) {
             checkChain(chain, authType);
-            // What is wrong with a chain comes as a subclass, even where only this handshake's algorithms forbid it.
+            // Only a host mismatch is a plain CertificateException. Chain errors are subclasses, even those caused by
+            // this handshake's algorithm constraints.
             throw e.getClass() == CertificateException.class ? wrongHost(chain[0], host, e) : e;
         }
     }
@@ -89,7 +91,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
         }
     }
 
-    /** That no root was found is the usual case, and the JDK's words for it add nothing. */
+    /** Returns the JDK's reason for a rejection, or an empty string in the usual case that no trusted root was found. */
     private static String detail(CertificateException refusal) {
         Throwable why = Objects.requireNonNullElse(refusal.getCause(), refusal);
         return why instanceof CertPathBuilderException ? "" : " (" + why.getMessage() + ')';
@@ -127,7 +129,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
                     .filter(name -> kinds.contains((Integer) name.get(0)))
                     .map(name -> String.valueOf(name.get(1)))
                     .toList();
-        } catch (RuntimeException e) { // the JDK's, for an address that it cannot print
+        } catch (RuntimeException e) { // thrown by the JDK for an address that it cannot format
             throw new CertificateException(
                     "the names in the certificate of " + certificate.getSubjectX500Principal() + " cannot be read", e);
         }

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The certificate that a client shows, with its key. */
+/** The client's certificate chain and private key for mTLS. */
 record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
-    /** An encrypted key has another label, or headers with a hyphen. */
+    /** Matches an unencrypted PEM key. An encrypted key has a different label, or headers that contain a hyphen. */
     private static final Pattern KEY = Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([^-]*)-----END");
 
-    /** Throws IllegalArgumentException for files of no use: a node would end the handshake without saying why. */
+    /** Reads both files, and throws IllegalArgumentException if they are unusable. A node would abort the handshake without a reason. */
     static OwnCertificate read(Path certificate, Path key) {
         AsciiFile file = new AsciiFile("TLS certificate", certificate, "a valid certificate in PEM");
         List<X509Certificate> chain = CertificateChain.leafFirst(RootsFile.read(file));
@@ -45,7 +45,7 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
         }
     }
 
-    /** Without the key. */
+    /** Returns the certificate's subject, and never the key. */
     @Override
     public String toString() {
         return chain.get(0).getSubjectX500Principal().toString();

@@ -10,7 +10,7 @@ import java.security.Signature;
 import java.security.SignatureException;
 import java.security.spec.PKCS8EncodedKeySpec;
 
-/** Makes the private key of a certificate out of its bytes. The node has the same class: the two share schemas alone. */
+/** Parses the private key of a certificate. The node has a copy of this class, because the modules share only schemas. */
 final class PrivateKeys {
     private static final int SEQUENCE = 0x30;
     private static final int OCTET_STRING = 0x04;
@@ -19,7 +19,7 @@ final class PrivateKeys {
 
     private PrivateKeys() {}
 
-    /** The key, once it has signed something that the public one verifies: TLS itself would find out at each handshake. */
+    /** Parses a PKCS #8 key and checks with a test signature that it matches the public key. A mismatch would fail every handshake. */
     static PrivateKey otherHalf(byte[] pkcs8, PublicKey certified) throws GeneralSecurityException {
         PrivateKey key =
                 KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
@@ -41,8 +41,8 @@ final class PrivateKeys {
     }
 
     /**
-     * The JDK reads PKCS #8 alone. That is a version, the algorithm, and an "RSA PRIVATE KEY" or "EC PRIVATE KEY" as it is (RFC
-     * 5208, 5). The same algorithm is the first element of the public key (RFC 5280, 4.1).
+     * Wraps an "RSA PRIVATE KEY" or "EC PRIVATE KEY" in PKCS #8, the only format that the JDK reads: a version, the algorithm and the
+     * unchanged key (RFC 5208, 5). The algorithm is copied from the first element of the public key (RFC 5280, 4.1).
      */
     static byte[] toPkcs8(byte[] bare, PublicKey certified) {
         ByteBuffer info = ByteBuffer.wrap(certified.getEncoded());
@@ -56,7 +56,7 @@ final class PrivateKeys {
         return element(SEQUENCE, fields.toByteArray());
     }
 
-    /** Goes to the contents of an element of DER, and says how long they are. */
+    /** Skips the tag and length of a DER element, and returns the length of its contents. */
     private static int enter(ByteBuffer der) {
         der.get();
         int first = Byte.toUnsignedInt(der.get());
@@ -67,7 +67,7 @@ final class PrivateKeys {
         return length;
     }
 
-    /** No key has more bytes than two bytes can count. */
+    /** Encodes a DER element. Two length bytes are enough for any key. */
     private static byte[] element(int tag, byte[] contents) {
         ByteArrayOutputStream der = new ByteArrayOutputStream();
         der.write(tag);

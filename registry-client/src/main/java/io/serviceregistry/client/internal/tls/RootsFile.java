@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads certificates from PEM as editors, shells and OpenSSL leave it. */
+/** Reads certificates from PEM files, and tolerates the formatting that editors, shells and OpenSSL produce. */
 final class RootsFile {
-    /** OpenSSL appends trust settings to a TRUSTED CERTIFICATE; they are ignored. */
+    /** Matches the start of a PEM certificate. The trust settings that OpenSSL appends to a TRUSTED CERTIFICATE are ignored. */
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----");
 
-    /** Whitespace, no-break spaces in UTF-8 or Latin-1, and line breaks that JSON or a variable left as escapes. */
+    /** Matches whitespace, no-break spaces in UTF-8 or Latin-1, and escaped line breaks from JSON or an environment variable. */
     private static final Pattern NOT_BASE64 =
             Pattern.compile("\\s|\\xC2?\\xA0|\\xE2[\\x80\\x81][\\x80-\\xBF]|\\\\[rn]");
 
     private RootsFile() {}
 
     /**
-     * All certificates of a file; at least one.
+     * Returns all certificates in a file, of which there is at least one.
      *
-     * @throws IllegalArgumentException with the file's name and what is wrong
+     * @throws IllegalArgumentException naming the file and the problem, if it is unusable
      */
     static List<X509Certificate> read(Path file) {
         return read(new AsciiFile("TLS roots", file, "CA certificates in PEM"));
@@ -52,7 +52,7 @@ final class RootsFile {
         return List.copyOf(roots);
     }
 
-    /** Returns the body of a PEM block without its layout. */
+    /** Returns the body of a PEM block without whitespace and escaped line breaks. */
     static String base64(String body) {
         return NOT_BASE64.matcher(body).replaceAll("");
     }

@@ -11,8 +11,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the client's certificate, or fails the handshake with the reason. The JDK's key managers show none when the node does not list
- * its issuer, and the client would go on as an anonymous caller.
+ * A key manager that presents the client certificate, or fails the handshake with a reason. The JDK's key managers present none if the node
+ * does not list its issuer, and the client would continue as an anonymous caller.
  */
 final class ShownCertificate extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";
@@ -47,7 +47,7 @@ final class ShownCertificate extends X509ExtendedKeyManager {
         return own.key();
     }
 
-    // An engine of a client asks for none of these.
+    // This method and the following ones are never called by a client-side SSLEngine.
 
     @Override
     public String @Nullable [] getClientAliases(String keyType, Principal[] issuers) {

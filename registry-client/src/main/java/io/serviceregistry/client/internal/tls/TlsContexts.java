@@ -21,13 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS context of one client, made anew as a whole when its files change: with only another trust manager, a resumed session would
- * pass a root that was removed.
+ * The TLS context of one client. It is rebuilt entirely when its files change: if only the trust manager were replaced, a resumed session
+ * could still rely on a removed root.
  *
- * <p>Thread-safe. Connections only read a field; the files are read by who calls {@link #reload}.
+ * <p>Thread-safe. Connections only read a volatile field. The files are read by the thread that calls {@link #reload}.
  */
 public final class TlsContexts {
-    /** For {@link #reload}: a new root should count sooner than the nodes, which look every 10 s, use a new certificate. */
+    /**
+     * Interval for {@link #reload}. Shorter than the nodes' 10 s, so that a new root is trusted before a node presents a new certificate.
+     */
     public static final Duration RELOAD_INTERVAL = Duration.ofSeconds(2);
 
     private static final Logger log = LoggerFactory.getLogger(TlsContexts.class);
@@ -36,14 +38,14 @@ public final class TlsContexts {
     private final boolean rootsMayChange;
     private final boolean ownMayChange;
     private volatile SslContext current;
-    private List<X509Certificate> roots; // guarded by this; those of current
-    private @Nullable OwnCertificate own; // guarded by this; that of current
+    private List<X509Certificate> roots; // guarded by this; used by the current context
+    private @Nullable OwnCertificate own; // guarded by this; used by the current context
     private final Map<String, String> complaints = new HashMap<>(); // guarded by this
 
     /**
-     * Reads the files.
+     * Reads the TLS files.
      *
-     * @throws IllegalArgumentException when they are of no use
+     * @throws IllegalArgumentException if they are unusable
      */
     public TlsContexts(ClientTls tls) {
         this.tls = tls;
@@ -55,20 +57,20 @@ public final class TlsContexts {
         current = context(tls, roots, own);
     }
 
-    /** For the connections to one node, whose certificate must name this host. */
+    /** Returns the context for connections to one node, whose certificate must be valid for {@code host}. */
     public SslContext to(String host, int port) {
         return new NodeContext(() -> current, host, port);
     }
 
-    /** Whether there is anything to read again: not for the JVM's roots, nor for a pipe of the shell. */
+    /** Returns true if any TLS file can be reloaded. The JVM's default roots and pipes cannot. */
     public boolean mayChange() {
         return rootsMayChange || ownMayChange;
     }
 
     /**
-     * Takes the files as they are now; of broken ones it keeps the former content, and logs that once. Blocks.
+     * Reloads the TLS files. If a file is invalid, keeps its previous content and logs one warning. Blocks.
      *
-     * @return whether the client has another certificate now
+     * @return true if the client certificate changed
      */
     public synchronized boolean reload() {
         OwnCertificate before = own;

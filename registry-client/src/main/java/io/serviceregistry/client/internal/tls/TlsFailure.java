@@ -2,7 +2,7 @@ package io.serviceregistry.client.internal.tls;
 
 import javax.net.ssl.SSLException;
 
-/** A connection did not come about, and TLS is or may be the reason. The message is for people. */
+/** A connection failure that TLS caused or may have caused. The message is meant for users. */
 public final class TlsFailure extends SSLException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class TlsFailure extends SSLException {
         this.certain = certain;
     }
 
-    /** False when the node merely closed the connection, as one that stops does too. */
+    /** Returns false if TLS may not be the cause, as when the node just closed the connection, which a stopping node does too. */
     public boolean isCertain() {
         return certain;
     }

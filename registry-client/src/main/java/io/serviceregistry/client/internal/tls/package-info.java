@@ -1,6 +1,6 @@
 /**
- * TLS to the nodes. The JDK does the handshakes and judges the chains; this package keeps the roots current, and says in words why a
- * connection did not come about. Nothing here falls back to plaintext.
+ * TLS for connections to the nodes. The JDK performs the handshakes and verifies the chains. This package reloads the certificates and
+ * explains connection failures. It never falls back to plaintext.
  */
 @NullMarked
 package io.serviceregistry.client.internal.tls;

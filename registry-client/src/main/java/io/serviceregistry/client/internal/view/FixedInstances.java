@@ -10,7 +10,7 @@ import io.serviceregistry.client.ViewQuery;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Instances made of fixed addresses, which no registry has told of: without a lease, and taken for healthy. */
+/** Creates instances from a view's static fallback addresses. They have no lease and are assumed to be healthy. */
 final class FixedInstances {
 
     private FixedInstances() {}

@@ -35,13 +35,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A view of one service, made of what a watch of all its instances tells.
+ * An in-memory view of one service, kept up to date by a watch on all its instances.
  *
- * <p>It begins with what was saved, or else with the fixed addresses, until the registry is heard. From then on it is what the
- * registry says, but for this: when the registry has another history than the one known, because its data was lost or
- * restored, those it does not name are {@link Orphans orphans}, and stay for as long as they may yet come back.
+ * <p>Until the registry responds, the view serves the cache file, or else the fallback addresses. It then mirrors the registry, with one
+ * exception: if the registry's history has changed because its data was lost or restored, the missing instances are retained as
+ * {@link Orphans orphans} for as long as they may still register again.
  *
- * <p>Changes are made on the scheduler's thread; {@link #current} may be asked by any.
+ * <p>Updated on the scheduler's thread. {@link #current} may be called from any thread.
  */
 public final class KeptView implements WatchObserver {
 
@@ -62,10 +62,10 @@ public final class KeptView implements WatchObserver {
 
     private record Registered(ViewListener listener, News news) {}
 
-    /** What all views of a client share; {@code scheduler} is that of {@code watches}. */
+    /** The dependencies shared by all views of a client. {@code scheduler} must be the scheduler of {@code watches}. */
     public record Environment(Scheduler scheduler, KeptWatch.Environment watches, News news, InstantSource wallClock) {}
 
-    /** A view that begins with what is on disk; nobody is asked before {@link #start}. */
+    /** Creates a view and loads its cache file, if any. No node is contacted before {@link #start}. */
     public KeptView(ViewQuery query, Environment env) {
         this.query = query;
         this.env = env;
@@ -89,7 +89,7 @@ public final class KeptView implements WatchObserver {
         return query.fallback().isEmpty() ? ServiceSnapshot.NONE : ServiceSnapshot.fallback(FixedInstances.of(query));
     }
 
-    /** All of them, and as new as can be had: which are healthy is to be seen, and why none is. */
+    /** Returns a linearizable query for all instances, including unhealthy ones, so that the view can report why none is healthy. */
     private static WatchQuery watchQuery(ViewQuery query) {
         return new WatchQuery(
                 query.namespace(),
@@ -99,28 +99,27 @@ public final class KeptView implements WatchObserver {
                 ReadOptions.linearizable());
     }
 
-    /** Begins to follow the registry. */
+    /** Starts the view's watch. */
     public KeptView start() {
         watch.start();
         return this;
     }
 
-    /** What it asks for. */
     public ViewQuery query() {
         return query;
     }
 
-    /** The watch that it is made of. */
+    /** Returns the watch that updates this view. */
     public KeptWatch watch() {
         return watch;
     }
 
-    /** What is known. */
+    /** Returns the current snapshot of the service. */
     public ServiceSnapshot current() {
         return current;
     }
 
-    /** How old what is known may be. */
+    /** Returns an upper bound for the age of the current snapshot, or empty if it is unknown. */
     public Optional<Duration> age() {
         ServiceSnapshot known = current;
         return known.source() == Source.CACHE
@@ -130,7 +129,7 @@ public final class KeptView implements WatchObserver {
                 : watch.age();
     }
 
-    /** Tells a listener what is known, and then what changes. Without an executor it is told on the client's thread for that. */
+    /** Adds a listener, which receives the current snapshot and then every change. A null executor means the client's listener thread. */
     public void listen(ViewListener listener, @Nullable Executor executor) {
         News news =
                 executor == null ? env.news() : new News(executor, env.news().completions());
@@ -142,12 +141,12 @@ public final class KeptView implements WatchObserver {
         });
     }
 
-    /** Tells a listener nothing more, but for what is on its way. */
+    /** Removes a listener. Notifications that are already queued are still delivered. */
     public void forget(ViewListener listener) {
         env.scheduler().execute(() -> listeners.removeIf(each -> each.listener() == listener));
     }
 
-    /** Ends it; completes once it has ended, and what it knew is saved. What it knows, it serves. */
+    /** Closes the view, which keeps serving its last snapshot. The future completes once the cache file, if any, is written. */
     public CompletableFuture<Void> close() {
         return watch.close()
                 .thenCompose(unused -> saver == null ? CompletableFuture.<Void>completedFuture(null) : saver.finish());
@@ -186,7 +185,7 @@ public final class KeptView implements WatchObserver {
     public void changed(WatchStep.Changed step) {
         boolean plain = orphans.isEmpty() && current.source() == Source.REGISTRY;
         step.changes().events().forEach(event -> orphans.resolve(event.key()));
-        // Of what a selector leaves out nothing is told: it may be there or not.
+        // The registry does not report instances that a selector excludes, so the service may still exist.
         whyNone = query.selector().isEmpty() ? EmptyReason.NO_SUCH_SERVICE : EmptyReason.FILTERED_OUT;
         take(step.current().all(), step.current().revision());
         become(plain ? step.changes().events() : null);
@@ -209,7 +208,7 @@ public final class KeptView implements WatchObserver {
         revision = atRevision;
     }
 
-    /** @param events what has happened; null when that is to be found out */
+    /** Publishes and saves a new snapshot. If {@code events} is null, they are computed by comparison with the previous snapshot. */
     private void become(@Nullable List<InstanceEvent> events) {
         ServiceSnapshot previous = current;
         ServiceSnapshot next = ServiceSnapshot.registry(revision, withOrphans(), whyNone);
@@ -236,7 +235,7 @@ public final class KeptView implements WatchObserver {
     }
 
     private void save() {
-        // An empty view is nothing to begin with, and what is kept is not what a registry says.
+        // Skip empty views, which are useless at startup, and views with orphans, which differ from the registry.
         if (saver != null
                 && current.source() == Source.REGISTRY
                 && !current.all().isEmpty()) {

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Instances that a registry named and another one, or one that has lost its data, does not: what became of them is not told.
+ * Instances that a view knew, but that are missing without explanation after the cluster was replaced or lost its data.
  *
- * <p>Whoever holds one of them finds out at the next renewal that its lease is not known, and registers again: who has not come
- * back after its TTL is not there. Who has none renews nothing, and nobody can tell.
+ * <p>A live client finds its lease unknown at the next renewal and registers again, so an orphan is dropped after its TTL. An orphan
+ * without a TTL never expires, because nothing renews it and its absence proves nothing.
  *
- * <p>Used by one thread.
+ * <p>Confined to one thread.
  */
 final class Orphans {
 
@@ -22,29 +22,29 @@ final class Orphans {
 
     private final Map<InstanceKey, Orphan> orphans = new HashMap<>();
 
-    /** Nobody told what became of an instance. */
+    /** Adds an instance that disappeared without explanation. */
     void add(Instance instance, long nowNanos) {
         Duration ttl = instance.spec().lease().ttl();
         long until = ttl == null ? nowNanos : nowNanos + ttl.toNanos();
         orphans.putIfAbsent(instance.key(), new Orphan(instance, until, ttl == null));
     }
 
-    /** The registry has told of an instance. */
+    /** Removes an orphan, because the registry has reported the instance. */
     void resolve(InstanceKey key) {
         orphans.remove(key);
     }
 
-    /** The registry has told what became of all of them. */
+    /** Removes all orphans, because the registry's state is authoritative again. */
     void clear() {
         orphans.clear();
     }
 
-    /** Forgets those whose time is up. */
+    /** Removes the orphans whose TTL has elapsed. */
     void expire(long nowNanos) {
         orphans.values().removeIf(orphan -> !orphan.endless() && nowNanos - orphan.untilNanos() >= 0);
     }
 
-    /** How long until the next one's time is up. */
+    /** Returns the time until the next orphan expires, or empty if none will. */
     OptionalLong nanosLeft(long nowNanos) {
         return orphans.values().stream()
                 .filter(orphan -> !orphan.endless())

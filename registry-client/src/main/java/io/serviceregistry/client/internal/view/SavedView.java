@@ -6,11 +6,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What is kept of a view from one process to the next.
+ * The content of a view's cache file, which survives process restarts.
  *
- * @param cluster the cluster that named the instances
- * @param revision the revision at which it did
- * @param instances the instances, in the order of their ids
- * @param savedAt when, by this machine's wall clock
+ * @param cluster the cluster that reported the instances
+ * @param revision the revision of the instances
+ * @param instances the instances, ordered by id
+ * @param savedAt the time of saving, on the local wall clock
  */
 record SavedView(ClusterIdentity cluster, long revision, List<Instance> instances, Instant savedAt) {}

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What leads from one list of instances to another, when nobody told. */
+/** Computes the change events between two lists of instances, for updates that come without events. */
 final class SnapshotDifference {
 
     private SnapshotDifference() {}
 
-    /** The events, in the order of the keys; those of a revision that nobody knows have that of the later list. */
+    /** Returns the join and change events, then the leave events in key order. Leave events get {@code revision}, as theirs is unknown. */
     static List<InstanceEvent> between(List<Instance> before, List<Instance> after, long revision) {
         Map<InstanceKey, Instance> left = new TreeMap<>();
         before.forEach(instance -> left.put(instance.key(), instance));

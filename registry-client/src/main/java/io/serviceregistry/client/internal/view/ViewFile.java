@@ -24,11 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A view on disk: the magic number, a CRC-32C of all that follows it, the time of saving in milliseconds since 1970, and the
- * answer of the registry as {@code Discover} gives it.
+ * The cache file of a view. It contains a magic number, a CRC-32C of the rest, the save time in epoch milliseconds, and a {@code Discover}
+ * response.
  *
- * <p>A file is replaced as a whole, so that a reader finds an old one or a new one; what is damaged nonetheless is as good as
- * none. It is not forced to the disk: after a power cut yesterday's view may be the day before's.
+ * <p>The file is replaced atomically, and a corrupt file is ignored. It is not fsynced, so a power loss may leave an older version.
  */
 final class ViewFile {
 
@@ -36,16 +35,16 @@ final class ViewFile {
 
     private static final long MAGIC = 0x5256_4945_5700_0001L; // "RVIEW", version 1
     private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
-    private static final int MAX_READABLE_NAME = 60; // names may have 255 bytes each, and so may a file's
+    private static final int MAX_READABLE_NAME = 60; // leaves space for the digest within a 255-byte file name
 
     private final Path file;
 
-    /** The file of a query in a directory; queries that differ in what they select have different files. */
+    /** Locates the cache file of a query in a directory. Queries that select different instances use different files. */
     ViewFile(Path directory, ViewQuery query) {
         this.file = directory.resolve(name(query));
     }
 
-    /** Replaces what is saved. */
+    /** Atomically replaces the file's content. */
     void save(SavedView view) throws IOException {
         byte[] answer = DiscoverResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder()
@@ -70,7 +69,7 @@ final class ViewFile {
         }
     }
 
-    /** What is saved, if anything is, and whole. */
+    /** Returns the saved view, or empty if the file is missing, unreadable or corrupt. */
     Optional<SavedView> load() {
         try {
             ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
@@ -90,7 +89,7 @@ final class ViewFile {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            // The latter for a value that no node gives.
+            // IllegalArgumentException indicates a value that no node would send.
             log.warn("{} cannot be read; it is ignored", file, e);
             return Optional.empty();
         } catch (IOException e) {
@@ -105,7 +104,7 @@ final class ViewFile {
         return (int) crc.getValue();
     }
 
-    /** Readable for people, and unique by a digest, whatever the names hold. */
+    /** Returns a file name with a readable prefix and a digest, which keeps it unique for any namespace, service and selector. */
     private static String name(ViewQuery query) {
         String identity = query.namespace() + '\n' + query.service() + '\n' + query.selector();
         String readable = (query.namespace() + '.' + query.service()).replaceAll("[^A-Za-z0-9._-]", "_");
@@ -118,7 +117,7 @@ final class ViewFile {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every Java has it
+            throw new IllegalStateException(e); // every JVM supports SHA-256
         }
     }
 }

@@ -10,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves a view as it changes: at once, and then once a second at most, always the newest. A disk that is slow or full costs the
- * application nothing but the file.
+ * Writes a view to its cache file: the first change immediately, and then the latest state at most once per second. A slow or full disk
+ * affects only the file, not the application.
  *
- * <p>Confined to the scheduler's thread; files are written on another.
+ * <p>Confined to the scheduler's thread. Files are written on a separate executor.
  */
 final class ViewSaver {
 
@@ -25,8 +25,9 @@ final class ViewSaver {
     private final Scheduler scheduler;
     private final Executor writer;
     private @Nullable SavedView waiting;
-    private CompletableFuture<Void> writes = CompletableFuture.completedFuture(null); // one after the other
-    private boolean busy; // a write is under way, or the pause after it
+    // chained, so that writes never overlap
+    private CompletableFuture<Void> writes = CompletableFuture.completedFuture(null);
+    private boolean busy; // true during the interval after the start of a write
     private volatile boolean failing;
 
     ViewSaver(ViewFile file, Scheduler scheduler, Executor writer) {
@@ -35,7 +36,7 @@ final class ViewSaver {
         this.writer = writer;
     }
 
-    /** Saves this, unless something newer comes before its turn. */
+    /** Schedules a write of the view. A newer view replaces it if the write has not started yet. */
     void save(SavedView view) {
         waiting = view;
         if (!busy) {
@@ -45,7 +46,7 @@ final class ViewSaver {
         }
     }
 
-    /** Saves what still waits; completes when it is done. */
+    /** Writes the pending view, if any. The future completes when all writes have finished. */
     CompletableFuture<Void> finish() {
         write();
         return writes;
@@ -63,7 +64,7 @@ final class ViewSaver {
         SavedView view = waiting;
         if (view != null) {
             waiting = null;
-            // Whatever became of the one before: a write that no thread was found for is the loss of one write only.
+            // Ignore a failure of the previous write, so that a rejected task loses only that one write.
             writes = writes.exceptionally(lost -> null).thenRunAsync(() -> write(view), writer);
         }
     }
@@ -74,7 +75,7 @@ final class ViewSaver {
             failing = false;
         } catch (IOException | RuntimeException e) {
             if (!failing) {
-                log.warn("A view cannot be saved: {}", e.toString()); // once, not every second
+                log.warn("A view cannot be saved: {}", e.toString()); // logged once, not every second
             }
             failing = true;
         }

@@ -1,7 +1,4 @@
-/**
- * Live views of services: what watches tell, made into snapshots that survive the loss of the registry and, where a directory
- * is given, of the process.
- */
+/** Live views of services: snapshots built from watches, which survive a registry outage and, with a cache directory, a process restart. */
 @NullMarked
 package io.serviceregistry.client.internal.view;
 

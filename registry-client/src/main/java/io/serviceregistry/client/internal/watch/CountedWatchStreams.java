@@ -9,7 +9,7 @@ import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the streams of all watches of a client on their way; changes nothing. The counts may be read by any thread. */
+/** A decorator that counts the opened streams, reconnects and resyncs of a client's watches. The counts are readable from any thread. */
 public final class CountedWatchStreams implements WatchStreams {
 
     private final WatchStreams streams;
@@ -17,12 +17,10 @@ public final class CountedWatchStreams implements WatchStreams {
     private final LongAdder reconnects = new LongAdder();
     private final LongAdder resyncs = new LongAdder();
 
-    /** Counts what is opened by way of this. */
     public CountedWatchStreams(WatchStreams streams) {
         this.streams = streams;
     }
 
-    /** The counts now. */
     public ClientStats.Streams counts() {
         return new ClientStats.Streams(opened.sum(), reconnects.sum(), resyncs.sum());
     }
@@ -44,7 +42,7 @@ public final class CountedWatchStreams implements WatchStreams {
 
             @Override
             public void broken(AttemptFailure failure) {
-                // So a registry that has lost what the watch knows says it: the next stream begins with all there is.
+                // REVISION_IN_FUTURE means that the registry lost data, so the next stream starts with a snapshot.
                 if (StatusMapper.toException(failure, CallKind.READ, "Watch").reason()
                         == ErrorReason.REVISION_IN_FUTURE) {
                     resyncs.increment();

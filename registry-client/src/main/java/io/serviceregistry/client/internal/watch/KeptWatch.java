@@ -39,27 +39,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One watch over all its streams. When a stream ends, or is silent for longer than a node ever is, the next one is opened to
- * another node, and goes on from the state that is known.
+ * A watch that survives stream failures. If a stream closes or stays idle for too long, the watch reconnects to another node and resumes
+ * from its last revision.
  *
- * <p>Decisions are made on the scheduler's thread; the rest may be called by any.
+ * <p>The state changes on the scheduler's thread. Public methods may be called from any thread.
  */
 public final class KeptWatch {
 
-    /** Nodes say something every five seconds. */
+    /** Time without a response after which a watch stream is considered dead. Nodes send a message at least every five seconds. */
     static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    /** A node that does not know itself up to date for so long may be cut off; another may not. */
+    /** Staleness above which a node may be partitioned, so that the watch moves to another node. */
     static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Until a node has said over how long a time those who lose it should come back. */
+    /** Maximum random delay before the first reconnect, until a node has announced its own value. */
     static final long FIRST_SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Why a node that has something to tell does not: it cannot vouch for its being new enough. */
+    /** Errors which mean that a node has data but cannot guarantee the requested freshness. */
     private static final Set<ErrorReason> AS_FRESH_AS_ASKED =
             EnumSet.of(ErrorReason.NO_QUORUM, ErrorReason.NO_LEADER, ErrorReason.NOT_FRESH_ENOUGH);
 
-    /** In the metadata of NOT_READY from a restarted node without a majority, which serves LOCAL reads. */
+    /** Metadata key in NOT_READY errors from a restarted node that has no quorum but serves LOCAL reads. */
     private static final String STALE_READS = "stale_reads";
 
     private static final Logger log = LoggerFactory.getLogger(KeptWatch.class);
@@ -91,10 +91,10 @@ public final class KeptWatch {
     private WatchState state; // guarded by this
 
     /**
-     * What all watches of a client share.
+     * The dependencies shared by all watches of a client.
      *
-     * @param onEnd called once for each watch that has ended
-     * @param credentialChanges grows with each other token or certificate
+     * @param onEnd called once for each watch that terminates
+     * @param credentialChanges a counter that increases whenever the token or the client certificate changes
      */
     public record Environment(
             Scheduler scheduler,
@@ -104,7 +104,7 @@ public final class KeptWatch {
             InstantSource wallClock,
             Consumer<KeptWatch> onEnd,
             LongSupplier credentialChanges) {
-        /** Of a client that is always the same caller. */
+        /** Creates the environment of a client whose credentials never change. */
         public Environment(
                 Scheduler scheduler,
                 WatchStreams streams,
@@ -116,12 +116,12 @@ public final class KeptWatch {
         }
     }
 
-    /** A watch that has not begun. */
+    /** Creates a watch that does not fall back to stale reads. */
     public KeptWatch(WatchQuery query, WatchObserver observer, Environment env) {
         this(query, observer, env, false);
     }
 
-    /** The same; {@code orOlder} says that an older state is better than none, when no node can give one as fresh as asked. */
+    /** Creates a watch that, if its last argument is true, accepts a stale snapshot when no node can provide the requested freshness. */
     public KeptWatch(WatchQuery query, WatchObserver observer, Environment env, boolean orOlder) {
         this.query = query;
         this.orOlder = orOlder;
@@ -132,33 +132,34 @@ public final class KeptWatch {
         this.movedAtNanos = loop.nowNanos() - STALE_NANOS;
     }
 
-    /** What it asks for. */
     public WatchQuery query() {
         return query;
     }
 
-    /** What it knows. */
+    /** Returns the watched instances as last reported by the registry. */
     public WatchedInstances current() {
         return current;
     }
 
-    /** How old that may be. */
+    /** Returns an upper bound for the age of the watched instances, or empty if it is unknown. */
     public Optional<Duration> age() {
         Long fresh = freshAtNanos;
         return fresh == null ? Optional.empty() : Optional.of(Duration.ofNanos(loop.nowNanos() - fresh));
     }
 
-    /** Where it stands. */
     public synchronized WatchState state() {
         return state;
     }
 
-    /** Completes once it has followed, or exceptionally when it has ended or is refused before that; on the scheduler's thread. */
+    /**
+     * Returns a future that completes on the scheduler's thread once the watch has synced. It fails if the watch terminates or access is
+     * denied before then.
+     */
     public CompletableFuture<Void> synced() {
         return synced;
     }
 
-    /** Waits until the state is one of those wanted, or time is up, and answers the state then. */
+    /** Waits until the state matches {@code wanted} or the timeout elapses, and returns the state at that time. */
     public synchronized WatchState await(Predicate<WatchState> wanted, long timeoutNanos) throws InterruptedException {
         long deadline = System.nanoTime() + timeoutNanos;
         while (!wanted.test(state)) {
@@ -171,12 +172,11 @@ public final class KeptWatch {
         return state;
     }
 
-    /** Begins. */
     public void start() {
         loop.execute(this::connect);
     }
 
-    /** Ends it; completes once it has ended. */
+    /** Closes the watch. The future completes once it has terminated. */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         loop.execute(() -> {
@@ -189,7 +189,7 @@ public final class KeptWatch {
         return ended;
     }
 
-    /** A step failed half-way: whatever the node has to do with it, another is asked, and tells everything anew. */
+    /** Recovers from an exception by requesting a full snapshot from another node, in case this node caused it. */
     private void mend() {
         if (!state().isFinal()) {
             watched.forgetPosition();
@@ -203,7 +203,7 @@ public final class KeptWatch {
             return;
         }
         if (tried.size() >= env.nodes().ring().size()) {
-            tried.clear(); // everybody had a turn: start over
+            tried.clear(); // all nodes were tried: start a new round
         }
         long now = loop.nowNanos();
         node = env.nodes().pickForReading(tried, now);
@@ -243,13 +243,13 @@ public final class KeptWatch {
         listenOn(number);
     }
 
-    /** As asked; or, for who would rather have something, whatever a node knows, when each was asked and none could vouch for it. */
+    /** Returns the requested read options, or a local read if stale data is allowed and every node has failed to guarantee freshness. */
     private ReadOptions read() {
         boolean nobodyCan = refusals >= env.nodes().ring().size();
         return orOlder && nobodyCan ? ReadOptions.local() : query.read();
     }
 
-    /** Looks after the stream for as long as it is the current one. */
+    /** Periodically checks the current stream, and reconnects if it is idle or its node has left the ring. */
     private void listenOn(int number) {
         loop.schedule(SILENT_NANOS / 3, () -> {
             if (number != attempt || state().isFinal()) {
@@ -269,7 +269,7 @@ public final class KeptWatch {
     }
 
     private void heard(WatchResponse response) {
-        // Only now is it known which token the stream has: that is asked for when it has a connection.
+        // Check only now: the stream's token is not read until it has a connection.
         if (resumed && !told && dependsOnRights() && env.credentialChanges().getAsLong() != credentialsAtBegin) {
             watched.forgetPosition();
             reconnect(null, 0);
@@ -281,7 +281,7 @@ public final class KeptWatch {
         if (response.hasSynced()) {
             env.nodes().learn(node, response.getSynced().getHeader());
             spread(response.getSynced().getReconnectSpreadMillis());
-            // Of other snapshots nobody says how old they are; the next bookmark does.
+            // The age of a non-linearizable snapshot is unknown until the next bookmark.
             freshAtNanos = freshWhenSynced ? Long.valueOf(openedAtNanos) : freshAtNanos;
         } else if (response.hasBookmark()) {
             env.nodes().learn(node, response.getBookmark().getHeader());
@@ -300,7 +300,7 @@ public final class KeptWatch {
         }
     }
 
-    /** Of a whole namespace each caller sees his part, and no changes lead from one part to another. */
+    /** Returns true for a watch of a whole namespace, whose content depends on permissions and cannot be resumed after they change. */
     private boolean dependsOnRights() {
         return query.services().isEmpty();
     }
@@ -323,7 +323,7 @@ public final class KeptWatch {
         }
     }
 
-    /** A node that is cut off goes on telling what it knows, and how old that is. */
+    /** Updates the data's age from a bookmark, and moves to another node if it is too old. A partitioned node keeps sending bookmarks. */
     private void freshness(ResponseHeader header) {
         long ageNanos = header.hasAgeMillis() && !header.getAgeUnknown()
                 ? TimeUnit.MILLISECONDS.toNanos(header.getAgeMillis())
@@ -375,9 +375,10 @@ public final class KeptWatch {
     }
 
     /**
-     * Whoever comes back is one of many: the first wait is as the lost node wished, and those after it grow.
+     * Closes the stream and schedules a new one. To avoid a thundering herd, the first delay is random within the spread that the node
+     * announced. Later delays use exponential backoff.
      *
-     * @param askedNanos how long the node that refused asks to be left alone
+     * @param askedNanos the retry delay that the node requested, which is added to the delay
      */
     private void reconnect(@Nullable RegistryException cause, long askedNanos) {
         attempt++;
@@ -429,7 +430,7 @@ public final class KeptWatch {
 
     private void become(WatchState next) {
         if (next instanceof WatchState.Following && synced.isCompletedExceptionally()) {
-            synced = new CompletableFuture<>(); // the former one has told of a refusal
+            synced = new CompletableFuture<>(); // the previous future failed with an access error
         }
         WatchState previous;
         synchronized (this) {

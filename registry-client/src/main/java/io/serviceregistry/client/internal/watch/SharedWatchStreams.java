@@ -12,23 +12,22 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Lets equal watches at one node share one stream, however many views an application has of a service.
+ * Lets identical watches on the same node share one stream, however many views of a service an application has.
  *
- * <p>Each begins with a stream of its own, since it is promised a state as fresh as it asks for when it asks. Streams join where their
- * readers have the same state: what one of them is told next is told to the readers of both, and the other is given up. Quiet ones join
- * at the next bookmark. So each reader is told what a stream of its own could have told it.
+ * <p>Each watch starts with its own stream, because its snapshot must meet the freshness that it requested at that time. Two streams merge
+ * when their readers have the same state: the next response on one goes to the readers of both, and the other is cancelled. Idle streams
+ * merge at the next bookmark. Each reader thus receives responses that its own stream could have delivered.
  *
  * <p>Confined to the scheduler's thread.
  */
 public final class SharedWatchStreams implements WatchStreams {
 
-    /** What makes watches equal: all that is asked for, but not from where on. */
+    /** Identifies watches that can share a stream: the node, and the request without its resume point and read options. */
     private record Subject(String node, WatchRequest asked) {}
 
     private final WatchStreams streams;
     private final Map<Subject, List<Shared>> bySubject = new HashMap<>();
 
-    /** Shares what is opened by way of this. */
     public SharedWatchStreams(WatchStreams streams) {
         this.streams = streams;
     }
@@ -45,7 +44,7 @@ public final class SharedWatchStreams implements WatchStreams {
         return seat;
     }
 
-    /** One reader's place at the stream that it shares now. */
+    /** One reader's subscription to the shared stream that currently serves it. */
     private static final class Seat implements Stream {
         private Shared shared;
         private final Reader reader;
@@ -61,14 +60,14 @@ public final class SharedWatchStreams implements WatchStreams {
         }
     }
 
-    /** One stream, its readers, and the state that all of them have. */
+    /** One underlying watch stream, its readers, and the revision that they all have reached. */
     private final class Shared implements Reader {
         private final Subject subject;
         private final List<Seat> seats = new ArrayList<>();
         private Stream stream = () -> {};
         private ClusterIdentity cluster;
-        private long revision; // every change up to it that matches was told
-        private boolean whole; // no part of a state or of a change is still to come
+        private long revision; // all matching changes up to this revision were delivered
+        private boolean whole; // false in the middle of a multi-part snapshot or change
 
         Shared(Subject subject, WatchRequest request) {
             this.subject = subject;
@@ -96,21 +95,21 @@ public final class SharedWatchStreams implements WatchStreams {
                     revision = Math.max(revision, response.getBookmark().getRevision());
                 }
                 case SNAPSHOT, RESYNC -> whole = false;
-                case CONTENT_NOT_SET -> {} // of a later schema
+                case CONTENT_NOT_SET -> {} // content from a newer schema
             }
             for (Seat seat : List.copyOf(seats)) {
-                if (seats.contains(seat)) { // one reader's news may make another leave
+                if (seats.contains(seat)) { // a callback may have cancelled another reader
                     seat.reader.received(response);
                 }
             }
         }
 
         /**
-         * Nothing that matches changed from the revision told last up to this one: whoever has a state in between has the state that
-         * this stream goes on from.
+         * Merges the streams that are between this stream's revision and {@code upTo} into this one. No matching instance changed in that
+         * range, so their readers have the same state.
          */
         private void joinedBy(long upTo) {
-            // Of a whole namespace, streams that began with different tokens may see different services.
+            // Never merge namespace-wide watches: streams with different tokens may see different services.
             if (!whole || subject.asked().getServicesCount() == 0) {
                 return;
             }

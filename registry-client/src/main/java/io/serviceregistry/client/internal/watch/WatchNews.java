@@ -4,7 +4,7 @@ import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.internal.call.News;
 
-/** Passes what a watch sees on to the application's listener. */
+/** Forwards the events of a watch to the application's listener, on the listener executor. */
 public record WatchNews(WatchListener listener, News news) implements WatchObserver {
 
     @Override

@@ -2,20 +2,20 @@ package io.serviceregistry.client.internal.watch;
 
 import io.serviceregistry.client.WatchState;
 
-/** Hears what a watch sees, in order, on the scheduler's thread. Must not block. */
+/** Receives the events of a watch in order, on the scheduler's thread. Must not block. */
 public interface WatchObserver {
 
-    /** All that matches was told anew. */
+    /** Called when a complete snapshot of the matching instances has arrived. */
     void synced(WatchStep.Synced step);
 
-    /** Something changed. */
+    /** Called when matching instances have changed. */
     void changed(WatchStep.Changed step);
 
-    /** Returns true if a state of unknown age cannot replace a newer one here, because nothing from the registry is known yet. */
+    /** Returns true if the observer has no registry data yet, so that a snapshot of unknown age cannot replace newer data. */
     default boolean acceptsUnknownAge() {
         return false;
     }
 
-    /** The state of the watch changed. */
+    /** Called when the connection state of the watch has changed. */
     void stateChanged(WatchState previous, WatchState current);
 }

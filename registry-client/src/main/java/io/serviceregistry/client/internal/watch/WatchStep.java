@@ -6,16 +6,16 @@ import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import java.util.Map;
 
-/** What a response of a watch made of what is known. */
+/** A complete update of the watched instances: a snapshot or a set of changes. */
 public sealed interface WatchStep {
 
     /**
-     * All that matches was told anew.
+     * A complete snapshot that replaces the watched instances.
      *
-     * @param previous what was known before
-     * @param current what is known now
-     * @param cluster the cluster that told it
-     * @param whyNone of each service asked for that has no match and for which the registry said why: why
+     * @param previous the instances before the snapshot
+     * @param current the instances in the snapshot
+     * @param cluster the cluster that sent the snapshot
+     * @param whyNone by service name, the reason that the registry gave for a requested service having no matching instance
      */
     record Synced(
             WatchedInstances previous,
@@ -29,10 +29,9 @@ public sealed interface WatchStep {
     }
 
     /**
-     * Something changed.
+     * An incremental change of the watched instances.
      *
-     * @param changes what
-     * @param current what is known now
+     * @param current the instances after the change
      */
     record Changed(InstanceChanges changes, WatchedInstances current) implements WatchStep {}
 }

@@ -4,24 +4,23 @@ import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 
-/** Port: streams of watches. */
+/** Opens watch streams to nodes. Implemented over gRPC, and by a scripted fake in tests. */
 public interface WatchStreams {
 
-    /** Hears of one stream, on the scheduler's thread. */
+    /** Receives the events of one watch stream, on the scheduler's thread. */
     interface Reader {
-        /** The next response. */
         void received(WatchResponse response);
 
-        /** The stream has ended; nothing more comes. Not called for a stream that was cancelled. */
+        /** Called when the stream has closed, as its last event. Not called for a cancelled stream. */
         void broken(AttemptFailure failure);
     }
 
-    /** A stream that is open. */
+    /** An open watch stream. */
     interface Stream {
-        /** Ends it; the reader hears nothing more. */
+        /** Cancels the stream. Its reader receives no further events. */
         void cancel();
     }
 
-    /** Opens a stream to a node. The reader is never called before this returns. */
+    /** Opens a watch stream to a node. The reader is never called before this method returns. */
     Stream open(String node, WatchRequest request, Reader reader);
 }

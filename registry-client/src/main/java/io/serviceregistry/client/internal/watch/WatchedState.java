@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watch has been told. What arrives in parts counts when the last one is there: until then everybody sees the state
- * before. Used by one thread.
+ * Builds the watched instances from watch responses. A multi-part snapshot or change becomes visible only with its last part. Confined to
+ * one thread.
  */
 final class WatchedState {
 
@@ -29,33 +29,33 @@ final class WatchedState {
     private final Map<InstanceKey, Instance> arriving = new HashMap<>();
     private final List<InstanceEvent> unfinished = new ArrayList<>();
 
-    /** What is known. */
+    /** Returns the instances as of the last complete update. */
     WatchedInstances current() {
         return current;
     }
 
-    /** The cluster that it is of; {@link ClusterIdentity#UNKNOWN} before the first snapshot. */
+    /** Returns the cluster that sent the instances, or {@link ClusterIdentity#UNKNOWN} before the first snapshot. */
     ClusterIdentity cluster() {
         return cluster;
     }
 
-    /** True when a stream can be resumed from it. */
+    /** Returns true if a new stream can resume from the current revision. */
     boolean isKnown() {
         return !cluster.clusterId().isEmpty();
     }
 
-    /** The next stream begins with a snapshot; until it is there, what is known stays. */
+    /** Makes the next stream start with a snapshot. The current instances stay visible until that snapshot is complete. */
     void forgetPosition() {
         cluster = ClusterIdentity.UNKNOWN;
     }
 
-    /** A stream begins: what an earlier one left unfinished is void. */
+    /** Discards any partially received snapshot or change. */
     void begin() {
         arriving.clear();
         unfinished.clear();
     }
 
-    /** Takes a response; null when nothing is to be seen of it yet. */
+    /** Applies a response. Returns the resulting update, or null if the response completes none. */
     @Nullable
     WatchStep take(WatchResponse response) {
         return switch (response.getContentCase()) {
@@ -77,7 +77,7 @@ final class WatchedState {
                 begin();
                 yield null;
             }
-            case CONTENT_NOT_SET -> null; // of a later schema
+            case CONTENT_NOT_SET -> null; // content from a newer schema
         };
     }
 

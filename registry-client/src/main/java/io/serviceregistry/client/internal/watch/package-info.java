@@ -1,6 +1,6 @@
 /**
- * Watches that outlive their streams: {@code KeptWatch} decides, {@code WatchedState} knows what was told, {@code WatchStreams}
- * is the way to the nodes.
+ * Watches that survive stream failures. {@link KeptWatch} reconnects, {@link WatchedState} holds the received instances, and
+ * {@link WatchStreams} is the transport.
  */
 @NullMarked
 package io.serviceregistry.client.internal.watch;

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup is summed up or called damaged, also where the damage has got past its digest. */
+/** A fuzzed backup is either summarized or reported as damaged, even if its digest matches the corrupt content. */
 class BackupReaderFuzzTest {
     private static final Path BACKUP = Path.of("../registry-node/src/test/resources/released/bcf0713/registry.backup");
     private static final int PREFIX_BYTES = 16;

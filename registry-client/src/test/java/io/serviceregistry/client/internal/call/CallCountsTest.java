@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of calls over two simulated nodes in virtual time: a deadline of 10 s, attempts of 2 s. */
-@SuppressWarnings("FutureReturnValueIgnored") // calls matter for what is counted
+/** Tests the call counters with two fake nodes in virtual time, a 10 s deadline and a 2 s attempt timeout. */
+@SuppressWarnings("FutureReturnValueIgnored") // only the effect of the calls on the counts matters
 class CallCountsTest {
 
     private static final Calls NONE = new Calls(0, 0, 0, 0, 0);

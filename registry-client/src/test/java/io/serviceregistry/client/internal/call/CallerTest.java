@@ -39,8 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Calls over simulated nodes in virtual time: a deadline of 10 s, attempts of 2 s, three nodes. */
-@SuppressWarnings("FutureReturnValueIgnored") // some calls matter for what they send, not for what they answer
+/** Tests retries with three fake nodes in virtual time, a 10 s deadline and a 2 s attempt timeout. */
+@SuppressWarnings("FutureReturnValueIgnored") // some tests check only the requests that are sent
 class CallerTest {
 
     private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -394,7 +394,7 @@ class CallerTest {
 
         @Test
         void theFirstWriteLearnsTheRegistryTimeFirst() {
-            scheduler.advance(Duration.ofMinutes(5)); // what was known is not fresh any more
+            scheduler.advance(Duration.ofMinutes(5)); // the known registry time becomes stale
             allNodes(request -> answer(request instanceof StatusRequest ? ready : granted));
             CompletableFuture<RegisterResponse> one = register();
             CompletableFuture<RegisterResponse> other = register();

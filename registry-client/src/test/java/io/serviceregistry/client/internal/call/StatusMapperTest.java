@@ -157,7 +157,7 @@ class StatusMapperTest {
                 .isEqualTo(Outcome.NOT_APPLIED);
     }
 
-    /** The codes by which gRPC tells of a call that a node has reset for want of room. */
+    /** gRPC reports these codes for a call that a node reset because its response memory was exhausted. */
     @ParameterizedTest
     @EnumSource(names = {"CANCELLED", "RESOURCE_EXHAUSTED"})
     void aCallThatWasResetIsRepeatedUnlessItCouldTakeEffectTwice(Status.Code code) {

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Renewals on real sockets and a manual clock, which never reaches a timeout. gRPC's callbacks run on the test's thread. */
+/** Tests renewals over real sockets, with a manual clock that never reaches a timeout. gRPC callbacks run on the test thread. */
 class GrpcRenewalStreamsTest {
     private static final Duration TTL = Duration.ofMinutes(1);
     private static final Duration A_FEW_TICKS = Duration.ofMillis(100);
 
-    /** Permits pings, as real nodes do: a connection that is cut for them would have everything sent again too. */
+    /** Permits keepalive pings, as real nodes do. A connection closed for too many pings would also cause a resend and hide a bug. */
     private final ScriptedNode node = new ScriptedNode("n1", server -> server.permitKeepAliveTime(1, TimeUnit.SECONDS));
 
     private final ScriptedNode next = new ScriptedNode("n2");
@@ -63,7 +63,7 @@ class GrpcRenewalStreamsTest {
         renew(2);
 
         retireTheConnection();
-        renew(3); // over a successor too, which takes over with its answer
+        renew(3); // also sent on a successor stream, which takes over on its response
 
         eventually(() -> assertThat(holder.renewed).containsExactlyInAnyOrder(1L, 2L, 3L));
         assertThat(node.keepAliveStreams()).isEqualTo(2);
@@ -82,11 +82,12 @@ class GrpcRenewalStreamsTest {
         scheduler.advance(A_FEW_TICKS);
     }
 
-    /** As the GOAWAY for its age does: the channel leaves READY, and its streams go on. */
+    /** Simulates a GOAWAY for maximum connection age: the channel leaves READY while its streams continue. */
     private void retireTheConnection() {
         ManagedChannel channel = Objects.requireNonNull(channels.channelTo(node.address()));
         AtomicBoolean told = new AtomicBoolean();
-        channel.notifyWhenStateChanged(ConnectivityState.READY, () -> told.set(true)); // after the streams are
+        // runs after the streams' listener
+        channel.notifyWhenStateChanged(ConnectivityState.READY, () -> told.set(true));
         channel.enterIdle();
         eventually(() -> assertThat(told).isTrue());
     }

@@ -7,7 +7,7 @@ import io.serviceregistry.node.testkit.Fuzz;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An address is refused, or has all its forms. */
+/** A fuzzed address is either rejected, or yields a valid authority and TLS host. */
 class NodeAddressFuzzTest {
     @ParameterizedTest
     @ValueSource(strings = {"registry_n1.example.:7401", "[fe80::1%eth0]:7401", "[::ffff:127.0.0.1]:7401"})

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The forms in which people and nodes write where a node is. */
+/** Tests the parsing and formatting of node addresses. */
 class NodeAddressTest {
 
     @ParameterizedTest

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Connections to nodes, by the names that people and container runtimes give them. */
+/** Tests connections to nodes, including the unusual host names that container runtimes assign. */
 @Timeout(60)
-@SuppressWarnings("deprecation") // of gRPC's only way to give one channel a resolver of its own
+@SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
 class NodeChannelsTest {
 
     private final ScriptedNode node = new ScriptedNode("n1");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which hosts and roots a new connection takes. Every name leads to one node on loopback. */
+/** Tests which hosts and root CAs a new TLS connection accepts. Every host name resolves to one node on loopback. */
 @Timeout(120)
 class TlsChannelsIntegrationTest {
     private Path roots;
@@ -84,7 +84,7 @@ class TlsChannelsIntegrationTest {
         assertThat(isReady("localhost")).isTrue();
     }
 
-    /** Netty's own way to add a name takes neither underscores nor wildcards. */
+    /** Builds the subject alternative names directly, because Netty's builder accepts neither underscores nor wildcards. */
     private static CertificateBuilder request() throws IOException {
         GeneralNames names = new GeneralNames(new GeneralName[] {
             new GeneralName(GeneralName.dNSName, "localhost"),

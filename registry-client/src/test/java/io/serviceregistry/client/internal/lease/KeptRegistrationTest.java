@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** A registration with a TTL of 9 s over a simulated registry in virtual time. */
-@SuppressWarnings("FutureReturnValueIgnored") // closing and changing matter for what they send
+/** Tests a registration with a 9 s TTL against a fake registry in virtual time. */
+@SuppressWarnings("FutureReturnValueIgnored") // only the requests that are sent matter
 class KeptRegistrationTest {
 
     private final StatusRuntimeException lost = Wire.indeterminate(Status.Code.DEADLINE_EXCEEDED, "INDETERMINATE");
@@ -123,7 +123,7 @@ class KeptRegistrationTest {
             registry.onRegister(request -> lost);
             start();
             scheduler.advance(Duration.ofSeconds(2));
-            registry.onRegister(request -> noLeader); // of the attempts before, this says nothing
+            registry.onRegister(request -> noLeader); // does not settle the earlier attempts
             scheduler.advance(Duration.ofSeconds(10));
             registry.onRegister(registry::grant);
             scheduler.advance(Duration.ofSeconds(10));
@@ -149,7 +149,7 @@ class KeptRegistrationTest {
             registry.onRegister(request -> lost);
             start();
             scheduler.advance(Duration.ofSeconds(4));
-            registry.onRegister(registry::grant); // remembered: granted up to 4 s ago
+            registry.onRegister(registry::grant); // a deduplicated result, granted up to 4 s ago
             scheduler.advance(Duration.ofSeconds(6));
             int registrations = registry.sent(RegisterRequest.class).size();
             assertThat(registrations).isGreaterThan(1);

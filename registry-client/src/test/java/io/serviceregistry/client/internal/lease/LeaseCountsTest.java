@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Registrations with a TTL of 9 s over two simulated nodes in virtual time: renewals every 3 s, attempts of 1 s. */
-@SuppressWarnings("FutureReturnValueIgnored") // closing matters for what is counted
+/** Tests the lease counters with two fake nodes in virtual time: a 9 s TTL, renewals every 3 s, and a 1 s attempt timeout. */
+@SuppressWarnings("FutureReturnValueIgnored") // only the effect of close() on the counts matters
 class LeaseCountsTest {
 
-    /** After it, each registration has sent its first renewal, and none its second. */
+    /** Long enough for each registration to send its first renewal, but not its second. */
     private static final Duration ONE_ROUND = Duration.ofMillis(3_500);
 
     private final ManualScheduler scheduler = new ManualScheduler();
@@ -59,7 +59,7 @@ class LeaseCountsTest {
                     ClusterIdentity.UNKNOWN,
                     ttlNanos,
                     scheduler.nowNanos() - ttlNanos,
-                    new RecordingHolder(scheduler)); // due at once
+                    new RecordingHolder(scheduler)); // due immediately
         }
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(streams.sent()).hasSize(1);
@@ -83,7 +83,7 @@ class LeaseCountsTest {
         assertThat(leases().sent()).isEqualTo(2);
         assertThat(leases().unanswered()).isEqualTo(2);
         scheduler.advance(
-                Duration.ofSeconds(30)); // the silent stream is given up: what timed out there counts no second time
+                Duration.ofSeconds(30)); // the hung stream is reset; its timeouts are not counted twice
         assertThat(leases().unanswered()).isBetween(leases().sent() - 2, leases().sent());
     }
 

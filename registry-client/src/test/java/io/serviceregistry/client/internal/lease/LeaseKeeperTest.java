@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Leases of 9 s over three simulated nodes in virtual time: renewals every 3 s, attempts of 1 s. */
+/** Tests lease renewal with three fake nodes in virtual time: a 9 s TTL, renewals every 3 s, and a 1 s attempt timeout. */
 class LeaseKeeperTest {
 
     private static final Duration TTL = Duration.ofSeconds(9);
@@ -98,7 +98,7 @@ class LeaseKeeperTest {
             }
             scheduler.advance(Duration.ofSeconds(60));
             assertThat(holder.renewals).isGreaterThan(35_000);
-            // 36 renewals of each lease; the leases that came together stay together.
+            // Each lease is renewed 36 times, and leases that were added together stay in the same batches.
             assertThat(nodes.sent()).hasSizeLessThan(36 * 8);
         }
 
@@ -271,7 +271,7 @@ class LeaseKeeperTest {
             keep(1);
             scheduler.advance(Duration.ofMillis(2_500));
             nodes.delay("a", Duration.ofMillis(500));
-            scheduler.advance(Duration.ofMillis(600)); // asked, not answered yet
+            scheduler.advance(Duration.ofMillis(600)); // the renewal is now in flight
             keeper.drop(1);
             scheduler.advance(Duration.ofMinutes(1));
             assertThat(holder.renewals).isZero();
@@ -289,7 +289,7 @@ class LeaseKeeperTest {
     @Nested
     class Promise {
 
-        /** Nodes fail at random, but one of them always answers: then no renewal is ever later than the TTL allows. */
+        /** Nodes fail at random, but one always responds. Every lease must then be renewed within its TTL. */
         @Test
         void aLeaseIsRenewedWithinItsTtlWhileAnyNodeAnswers() {
             SplittableRandom random = new SplittableRandom(Seeds.seed());

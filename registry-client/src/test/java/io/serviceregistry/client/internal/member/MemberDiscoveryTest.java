@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A client that was given a:1, b:1 and c:1, in virtual time. */
+/** Tests member discovery in virtual time, for a client that is configured with a:1, b:1 and c:1. */
 class MemberDiscoveryTest {
 
     private static final Duration LONGEST_WAIT = Duration.ofNanos(MemberDiscovery.LONGEST_WAIT_NANOS);

@@ -104,7 +104,7 @@ class InstanceMapperTest {
                         ServiceKey.newBuilder().setNamespace("default").setService("payments")))
                 .addOverrides(override.setZone(
                         ZoneKey.newBuilder().setNamespace("default").setZone("a")))
-                .addOverrides(override.clearScope()) // what a later version may know
+                .addOverrides(override.clearScope()) // like a scope from a newer schema
                 .setNextPageToken("more")
                 .build();
         OverridePage page = AnswerMapper.overrides(answer);

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
 
-/** A host that the JDK does not judge is looked for among the names of a trusted certificate: it is there, or that is refused. */
+/** For a host that the JDK cannot verify, a certificate with fuzzed names is accepted only if it contains that host name. */
 class HostNamesFuzzTest {
     private static final String HOST = "registry_n1";
     private static final String N1 = "spiffe://test/node/n1";
@@ -40,7 +40,7 @@ class HostNamesFuzzTest {
                 .hasMessageContaining("cannot be read");
     }
 
-    /** As its own root, so that nobody asks for its signature. */
+    /** Verifies the certificate with itself as the trusted root, so that its signature is not checked. */
     private static void check(X509Certificate certificate, SSLEngine engine)
             throws GeneralSecurityException, IOException {
         NodeTrust.of(List.of(certificate), Path.of("ca.pem"))

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files of TLS are read, or refused by their names. */
+/** A fuzzed PEM certificate or key file is either read, or rejected with an IllegalArgumentException. */
 class PemFilesFuzzTest {
     @TempDir
     private Path directory;

@@ -44,7 +44,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code ServedFromMemory}, {@code NeverEmptiedBySilence} and {@code LabelledSource}: a view over simulated nodes in virtual time. */
+/**
+ * Tests a view with fake nodes in virtual time. Covers the guarantees {@code ServedFromMemory}, {@code NeverEmptiedBySilence} and
+ * {@code LabelledSource}.
+ */
 class KeptViewTest {
 
     private static final ViewQuery PAYMENTS = ViewQuery.of("payments");
@@ -131,7 +134,7 @@ class KeptViewTest {
         scheduler.advance(Duration.ofSeconds(5));
         streams.last().send(changes(1, 2, false, joined("i-2", 2)));
         assertThat(ids(view.current().healthy())).containsExactly("i-1", "i-2", "i-3");
-        streams.last().send(changes(2, 3, false, left("i-3", 3))); // joined and left, told as one
+        streams.last().send(changes(2, 3, false, left("i-3", 3))); // a join and a leave, coalesced
         assertThat(ids(view.current().healthy())).containsExactly("i-1", "i-2");
         assertThat(view.current().source()).isEqualTo(Source.KEPT);
 
@@ -291,7 +294,7 @@ class KeptViewTest {
         assertThat(other.instances).isEqualTo(byKey(view.current()));
     }
 
-    /** Whatever nodes and clusters tell: who applies the events has what the view has. */
+    /** For any sequence of watch responses, a listener that applies the events has the same instances as the view. */
     @Test
     void theEventsLeadFromEachSnapshotToTheNext() {
         for (long seed = Seeds.seed(); seed < Seeds.seed() + 50; seed++) {
@@ -319,7 +322,7 @@ class KeptViewTest {
                         boolean there = view.watch().current().all().stream()
                                 .anyMatch(each -> each.key().instanceId().equals(id));
                         if (view.watch().current().revision() == 0) {
-                            continue; // no stream begins with changes
+                            continue; // a stream never starts with changes
                         }
                         streams.last()
                                 .send(changes(
@@ -384,7 +387,7 @@ class KeptViewTest {
         return byKey;
     }
 
-    /** Keeps a list of its own by what it is told. */
+    /** A listener that maintains its own copy of the instances from the change events. */
     private static final class Follower implements ViewListener {
         private final Map<InstanceKey, Instance> instances = new TreeMap<>();
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** A saved view is loaded or ignored, also where the damage has got past its checksum. */
+/** A fuzzed view cache file is either loaded or ignored, even if its checksum matches the corrupt content. */
 class ViewFileFuzzTest {
     private static final int CHECKED_FROM = Long.BYTES + Integer.BYTES;
     private static final Instance INSTANCE = new Instance(
@@ -70,7 +70,7 @@ class ViewFileFuzzTest {
 
     @BeforeEach
     void save() throws IOException {
-        logger.setLevel(Level.OFF); // a stack trace for each input
+        logger.setLevel(Level.OFF); // each input would log a stack trace
         views = new ViewFile(directory, ViewQuery.of("payments"));
         views.save(new SavedView(new ClusterIdentity("cluster", 7), 42, List.of(INSTANCE), Instant.EPOCH));
         try (Stream<Path> files = Files.list(directory)) {

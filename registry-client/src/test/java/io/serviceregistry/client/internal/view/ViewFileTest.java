@@ -24,7 +24,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code LabelledSource}: what is saved is whole, or nothing. */
+/** Tests that a view cache file is loaded intact or not at all, which is part of the guarantee {@code LabelledSource}. */
 class ViewFileTest {
 
     private static final ViewQuery QUERY = ViewQuery.of("payments");

@@ -24,7 +24,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A watch over two simulated nodes in virtual time, whose streams are counted. */
+/** Tests the stream counters of a watch, with two fake nodes in virtual time. */
 class CountedWatchStreamsTest {
 
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);

@@ -38,7 +38,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A watch over three simulated nodes in virtual time. */
+/** Tests a watch with three fake nodes in virtual time. */
 class KeptWatchTest {
 
     private static final Duration SILENT = Duration.ofNanos(KeptWatch.SILENT_NANOS);
@@ -239,7 +239,7 @@ class KeptWatchTest {
         assertThat(cutOff.isCancelled()).isFalse();
         cutOff.send(bookmark(7, 11_000));
         assertThat(cutOff.isCancelled()).isTrue();
-        assertThat(watch.age()).contains(Duration.ZERO); // it has just been told all
+        assertThat(watch.age()).contains(Duration.ZERO); // the snapshot has only just arrived
 
         scheduler.advance(SPREAD);
         SimWatchStreams.Opened next = streams.last();

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Watches of one client at one node that ask for the same. */
+/** Tests stream sharing between identical watches of one client on one node. */
 class SharedWatchStreamsTest {
 
     private final SimWatchStreams node = new SimWatchStreams();
@@ -88,11 +88,11 @@ class SharedWatchStreamsTest {
         assertThat(open()).hasSize(3);
     }
 
-    /** Whatever comes when, each has the state of the revision that it is told. */
+    /** For any interleaving of changes and responses, each reader has the correct state for its revision. */
     @Test
     void eachIsToldWhatAStreamOfItsOwnWouldTellIt() {
         SplittableRandom random = new SplittableRandom(Seeds.seed());
-        List<SortedSet<String>> states = new ArrayList<>(List.of(new TreeSet<>())); // by revision
+        List<SortedSet<String>> states = new ArrayList<>(List.of(new TreeSet<>())); // indexed by revision
         Map<Opened, Integer> positions = new HashMap<>();
         List<Follower> followers = new ArrayList<>();
         int shared = 0;
@@ -116,7 +116,8 @@ class SharedWatchStreamsTest {
                 case 2, 3 -> {
                     SortedSet<String> next = new TreeSet<>(states.get(last));
                     String id = "i-" + random.nextInt(5);
-                    if (random.nextBoolean() && !next.remove(id)) { // half of the changes match nothing of this
+                    // about half of the revisions do not affect this service
+                    if (random.nextBoolean() && !next.remove(id)) {
                         next.add(id);
                     }
                     states.add(next);
@@ -138,7 +139,7 @@ class SharedWatchStreamsTest {
         assertThat(shared).as("steps with a shared stream").isGreaterThan(5_000);
     }
 
-    /** As a node does: the next change that matches, from wherever it has come to without one; or else a bookmark. */
+    /** Sends the next matching change, or a bookmark if there is none, as a node would. Returns the stream's new revision. */
     private static int tell(Opened stream, int from, List<SortedSet<String>> states) {
         int before = from;
         while (before + 1 < states.size() && states.get(before + 1).equals(states.get(before))) {
