@@ -172,7 +172,7 @@ class ClientTlsIntegrationTest {
         ClientTls tls = ClientTls.trusting(roots).withCertificate(ownFile("a.pem", ca), ownFile("b.pem", ca));
 
         assertThatThrownBy(builder().addresses("localhost:1").tls(tls)::build)
-                .hasMessageContaining("b.pem is damaged, or of another certificate");
+                .hasMessageContaining("b.pem is damaged, or does not match the certificate");
     }
 
     @Test

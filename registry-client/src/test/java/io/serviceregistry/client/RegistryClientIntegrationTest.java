@@ -156,7 +156,7 @@ class RegistryClientIntegrationTest {
             // hide its error.
             assertThatThrownBy(() -> client(nobody).status(nobody))
                     .isInstanceOf(UnavailableException.class)
-                    .hasMessageEndingWith(": Connection refused: nobody listens there");
+                    .hasMessageEndingWith(": Connection refused: nothing is listening at this address");
         }
 
         @Test

@@ -98,7 +98,7 @@ class WrongAddressIntegrationTest {
         String wrong = stranger.start(open);
         assertThatThrownBy(() -> client(wrong).discover(ServiceQuery.of("payments")))
                 .isInstanceOf(UnavailableException.class)
-                .hasMessageStartingWith("Discover at " + wrong + ": no node of the registry answers there");
+                .hasMessageStartingWith("Discover at " + wrong + ": the server is not a registry node");
     }
 
     private RegistryClient client(String... addresses) {

@@ -190,7 +190,7 @@ class AutoConfigurationTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .hasMessageContainingAll("serviceregistry.ca", "is not there"));
+                        .hasMessageContainingAll("serviceregistry.ca", "does not exist"));
     }
 
     @ParameterizedTest

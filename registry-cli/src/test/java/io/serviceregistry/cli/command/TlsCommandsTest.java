@@ -41,7 +41,7 @@ class TlsCommandsTest {
         try (ScriptedNode node = new ScriptedNode("n2", server -> server.sslContext(tls))) {
             environment = Map.of("REGISTRY_CA", "ca.pem");
             assertThat(run("status", node.address(), "--timeout", "60s")).contains("leader");
-            assertThat(run("status", node.address(), "--ca", "other.pem")).contains("other.pem is not there");
+            assertThat(run("status", node.address(), "--ca", "other.pem")).contains("other.pem does not exist");
         }
     }
 

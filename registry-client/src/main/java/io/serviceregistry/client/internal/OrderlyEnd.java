@@ -60,7 +60,7 @@ final class OrderlyEnd {
             try {
                 Runtime.getRuntime().addShutdownHook(hook);
             } catch (IllegalStateException e) {
-                log.debug("Registered while the JVM ends: the lease will lapse unless the registration is closed");
+                log.debug("Registered during JVM shutdown: the lease will expire unless the registration is closed");
             }
         }
     }
@@ -71,7 +71,7 @@ final class OrderlyEnd {
             try {
                 Runtime.getRuntime().removeShutdownHook(hook);
             } catch (IllegalStateException e) {
-                log.debug("Closed while the JVM ends"); // the hook still runs, but has nothing to deregister
+                log.debug("Client closed during JVM shutdown"); // the hook still runs, but has nothing to deregister
             }
         }
     }
@@ -90,7 +90,7 @@ final class OrderlyEnd {
                 .filter(each -> drained.contains(each) || !isDraining(each))
                 .toList();
         if (!await.test(all(left, each -> each.close(closeTimeout)), closeTimeout.plusSeconds(1))) {
-            log.info("Not all instances are deregistered; their leases will lapse");
+            log.info("Timed out deregistering instances at JVM shutdown; their leases will expire");
         }
     }
 

@@ -90,7 +90,7 @@ class BackupClusterTest {
                             lost -> assertThat(lost.isRetrySafe()).isTrue())
                     .hasMessageContaining("Backup at 127.0.0.1:");
         }
-        assertThatThrownBy(() -> RegistryClient.verifyBackup(file)).hasMessageContaining("is no whole backup");
+        assertThatThrownBy(() -> RegistryClient.verifyBackup(file)).hasMessageContaining("is not a valid backup");
     }
 
     private static RegistryClient client(List<String> addresses) {

@@ -58,7 +58,7 @@ final class ClusterObserver implements AutoCloseable {
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(nodes.ids())
                         .filteredOn(id -> status(id).filter(NodeStatus::ready).isEmpty())
-                        .as("nodes that do not serve")
+                        .as("nodes that are not ready")
                         .isEmpty());
     }
 
@@ -85,7 +85,7 @@ final class ClusterObserver implements AutoCloseable {
                                 .count()
                         == 1;
         if (!oneIndex) {
-            throw new AssertionError("the nodes answer from different log indexes: "
+            throw new AssertionError("the nodes responded at different log indexes: "
                     + statuses.stream().map(NodeStatus::header).toList());
         }
         return statuses;
@@ -95,7 +95,7 @@ final class ClusterObserver implements AutoCloseable {
     void assertNoFalseAlarm() {
         for (String id : nodes.ids()) {
             if (nodes.log(id).contains("state differs")) {
-                throw new AssertionError(id + " was taken for wrong: see its log");
+                throw new AssertionError(id + " logged a state divergence: see its log");
             }
         }
         List<NodeStatus> statuses =
@@ -106,8 +106,8 @@ final class ClusterObserver implements AutoCloseable {
                 .orElse(0);
         for (NodeStatus status : statuses) {
             if (latest == 0 || status.agreement().agreedIndex() < latest) {
-                throw new AssertionError(
-                        status.header().nodeId() + " was not found right at " + latest + ": " + status.agreement());
+                throw new AssertionError(status.header().nodeId() + " did not pass the consistency check at " + latest
+                        + ": " + status.agreement());
             }
         }
     }

@@ -95,7 +95,7 @@ class DeadEndpointClusterTest {
             long noticed = System.nanoTime();
             await().atMost(PATIENCE).until(() -> probe.isWell(A_WHILE, noticed));
             assertThat(probe.failuresSince(cut))
-                    .as("until its lease has lapsed calls go there")
+                    .as("calls go to the dead instance until its lease expires")
                     .isNotEmpty();
         }
     }

@@ -143,7 +143,7 @@ class LeaseLifeClusterTest {
             assertThat(client.getInstance(spec.key()).header().revision()).isEqualTo(revision);
             second.close();
             assertThat(client.renew(List.of(oldLease)).outcomes())
-                    .as("replaced stays replaced, also when the newer holder has gone")
+                    .as("still REPLACED after the newer registration is removed")
                     .containsEntry(oldLease, RenewalStatus.REPLACED);
         }
     }

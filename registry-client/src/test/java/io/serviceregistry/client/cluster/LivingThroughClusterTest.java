@@ -137,7 +137,7 @@ class LivingThroughClusterTest {
             changeWhatThereIs();
             assertThatAllIsWell();
             assertThat(registration.counters().reRegistrations())
-                    .as("whoever goes on renewing never lapses, as long as nodes and not links fail")
+                    .as("node failures do not expire a renewed lease")
                     .isZero();
 
             known = view.current().all();
@@ -160,9 +160,7 @@ class LivingThroughClusterTest {
             changeWhatThereIs();
             assertThatAllIsWell();
 
-            assertThat(probe.failuresSince(from))
-                    .as("calls go on all the while")
-                    .isEmpty();
+            assertThat(probe.failuresSince(from)).as("no call failed").isEmpty();
         }
     }
 

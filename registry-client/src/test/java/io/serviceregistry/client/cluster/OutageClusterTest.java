@@ -107,7 +107,7 @@ class OutageClusterTest {
         client.register(InstanceSpec.of(late).withLease(LeasePolicy.withoutTtl()));
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(watch.current().find(late))
-                        .as("it goes on by itself")
+                        .as("the watch resumes automatically")
                         .isPresent());
         assertThat(watch.current().instances()).hasSize(granted.size() + 1);
     }

@@ -238,7 +238,7 @@ class SnapshotsUnderFireClusterTest {
         });
         assertThat(nodes.awaitExit(leader, PATIENCE)).as("the sender notices").isEqualTo(DISK_FAILED);
         awaitReady(victim);
-        assertThat(installs(victim)).as("it takes another's").isGreaterThan(installs);
+        assertThat(installs(victim)).as("it installs another node's snapshot").isGreaterThan(installs);
         restart(leader);
         assertThat(nodes.log(leader)).contains("The Raft storage is damaged: snapshot.");
     }

@@ -93,12 +93,12 @@ class CensusTest {
         toOne.last().breakOff(Status.UNAVAILABLE.asRuntimeException());
         scheduler.advance(WHILE);
         assertThat(Census.views(all))
-                .as("what it knew grows old")
+                .as("the disconnected view ages")
                 .isEqualTo(new Views(1, 1, 0, 0, 2, 0, 0, 0, Duration.ofSeconds(9)));
 
         toOne.last().send(synced("another cluster", 9, EmptyReason.EMPTY_REASON_UNSPECIFIED));
         assertThat(Census.views(all))
-                .as("each is as old as the request that was answered, until a node says otherwise")
+                .as("the age counts from the request until a bookmark updates it")
                 .isEqualTo(new Views(0, 2, 0, 0, 1, 1, 0, 0, Duration.ofSeconds(9)));
 
         toTwo.last().breakOff(Wire.notApplied(Status.Code.INVALID_ARGUMENT, "INVALID_FIELD"));

@@ -228,7 +228,7 @@ class EndlessLoopsTest {
             mishap = new Mishap(step++);
             loop.accept(mishap);
         } while (mishap.happened());
-        assertThat(step).as("steps that had their turn").isGreaterThan(3);
+        assertThat(step).as("number of injected faults").isGreaterThan(3);
     }
 
     /** Returns the lease id, after waiting for the registration to recover from a recent injected fault. */

@@ -43,20 +43,20 @@ public final class BackupReader {
             }
             ByteBuffer prefix = read(channel, 0, PREFIX_BYTES);
             if (prefix.getLong() != MAGIC) {
-                throw damaged(file, "it does not start like one");
+                throw damaged(file, "it does not start with the magic number of a backup");
             }
             ByteBuffer footer = read(channel, size - FOOTER_BYTES, FOOTER_BYTES);
             long length = footer.getLong();
             byte[] expected = new byte[DIGEST_BYTES];
             footer.get(expected);
             if (footer.getLong() != MAGIC) {
-                throw damaged(file, "it does not end like one: it is cut off or damaged");
+                throw damaged(file, "its footer is missing: it is truncated or damaged");
             }
             if (length != size - FOOTER_BYTES) {
                 throw damaged(file, "its length is " + (size - FOOTER_BYTES) + " (expected: " + length + ')');
             }
             if (!Arrays.equals(expected, digest(channel, length + Long.BYTES, progress))) {
-                throw damaged(file, "its SHA-256 is not that of its content: it is damaged");
+                throw damaged(file, "its SHA-256 does not match its content: it is damaged");
             }
             int format = prefix.getInt();
             if (format != FORMAT) {
@@ -114,7 +114,7 @@ public final class BackupReader {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is missing, which every Java platform has", e);
+            throw new IllegalStateException("this JVM does not support SHA-256", e);
         }
     }
 
@@ -122,13 +122,14 @@ public final class BackupReader {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         while (bytes.hasRemaining()) {
             if (channel.read(bytes, position + bytes.position()) < 0) {
-                throw new BackupDamagedException("it ends at " + (position + bytes.position()) + " while it is read");
+                throw new BackupDamagedException(
+                        "unexpected end of the backup file at byte " + (position + bytes.position()));
             }
         }
         return bytes.flip();
     }
 
     private static BackupDamagedException damaged(Path file, String why) {
-        return new BackupDamagedException(file + " is no whole backup: " + why);
+        return new BackupDamagedException(file + " is not a valid backup: " + why);
     }
 }

@@ -73,8 +73,7 @@ final class Attempts<Q, R> {
                     failed(address, error);
                 }
             } catch (RuntimeException | Error e) {
-                result.completeExceptionally(
-                        StatusMapper.defect(e)); // a client bug must not leave the caller waiting
+                result.completeExceptionally(StatusMapper.defect(e)); // a client bug must not leave the caller waiting
             }
         });
     }
@@ -202,7 +201,7 @@ final class Attempts<Q, R> {
         return StatusMapper.toException(
                 new AttemptFailure(silence, null, failure.sent()),
                 call.kind(),
-                onlyOne ? context : call.name() + ", at last at " + address);
+                onlyOne ? context : call.name() + ", last attempt at " + address);
     }
 
     /** Returns the most informative error: a node's error, or else a TLS failure, is preferred to a later timeout or connection failure. */
@@ -224,7 +223,7 @@ final class Attempts<Q, R> {
         ErrorDetails details = new ErrorDetails(
                 reason, Outcome.INDETERMINATE, false, last.details().metadata());
         result.completeExceptionally(new IndeterminateException(
-                call.name() + ": not answered after " + failures + " attempts, one of which may have been applied; "
+                call.name() + ": failed after " + failures + " attempts, one of which may have been applied; "
                         + reason(last).getMessage(),
                 details,
                 reason(last)));

@@ -23,7 +23,7 @@ public final class Backoff {
         public Bounds {
             if (base.isNegative() || base.isZero() || longest.compareTo(base) < 0) {
                 throw new IllegalArgumentException(
-                        "base: " + base + ", longest: " + longest + " (expected: 0 < base <= longest)");
+                        "base: " + base + ", max: " + longest + " (expected: 0 < base <= max)");
             }
         }
     }

@@ -145,7 +145,7 @@ public final class Caller implements AutoCloseable {
             try {
                 executor.execute(attempt);
             } catch (RuntimeException | Error e) {
-                log.warn("No thread for another attempt; waiting for one: {}", e.toString());
+                log.warn("Failed to get a thread to retry a call; trying again later: {}", e.toString());
                 retryAfter(EndlessLoop.PAUSE_NANOS, attempt); // the scheduler drops this task if the client is closed
             }
         });
@@ -155,7 +155,7 @@ public final class Caller implements AutoCloseable {
         try {
             observer.ended(method, failure, Duration.ofNanos(scheduler.nowNanos() - begunNanos));
         } catch (RuntimeException e) {
-            log.error("An observer of calls failed", e); // an observer's bug must not fail the call
+            log.error("A call observer threw an exception", e); // an observer's bug must not fail the call
         }
     }
 

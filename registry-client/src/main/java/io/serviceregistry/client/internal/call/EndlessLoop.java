@@ -45,7 +45,7 @@ public final class EndlessLoop implements Scheduler {
         try {
             step.run();
         } catch (RuntimeException | Error e) {
-            log.error("A step of the registry client failed; it goes on", e);
+            log.error("Unexpected error in the registry client; recovering", e);
             mend();
         }
     }
@@ -54,7 +54,7 @@ public final class EndlessLoop implements Scheduler {
         try {
             mend.run();
         } catch (RuntimeException | Error e) {
-            log.error("The registry client could not go on; it tries again", e);
+            log.error("The registry client failed to recover; retrying", e);
             scheduler.schedule(PAUSE_NANOS, this::mend);
         }
     }

@@ -16,18 +16,18 @@ final class FailureText {
     static String of(Status status) {
         IOException system = systemFailure(status.getCause());
         if (system instanceof UnknownHostException) { // its message is only the host name
-            return "nobody knows a host of that name";
+            return "unknown host";
         }
         if (system != null) {
             String said = system.getMessage() == null ? system.toString() : system.getMessage();
             boolean refused = system instanceof ConnectException && said.startsWith("Connection refused");
-            return refused ? said + ": nobody listens there" : said;
+            return refused ? said + ": nothing is listening at this address" : said;
         }
         String text = status.getDescription();
         if (text == null) {
             return status.getCode().toString();
         }
-        return text.startsWith("Network closed") ? "the connection broke off" : text;
+        return text.startsWith("Network closed") ? "the connection was closed" : text;
     }
 
     /** Returns the message for a call that timed out after the given time. */

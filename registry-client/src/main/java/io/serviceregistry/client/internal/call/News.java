@@ -26,7 +26,7 @@ public record News(Executor listeners, Executor completions) {
                 }
             });
         } catch (RejectedExecutionException e) {
-            log.debug("A listener was not told: {}", e.toString());
+            log.debug("Dropped a listener notification: {}", e.toString());
         } catch (RuntimeException | Error e) {
             log.error("The executor of a listener failed", e);
         }

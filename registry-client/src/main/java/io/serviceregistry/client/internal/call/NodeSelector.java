@@ -164,7 +164,8 @@ public final class NodeSelector {
         if (!suspicion.stranger) {
             suspicion.stranger = true;
             log.warn(
-                    "No node of the registry answers at {}: is it the address for gRPC? It is asked last from now on",
+                    "The server at {} is not a registry node and will be tried last; check that this is a"
+                            + " gRPC address",
                     address);
         }
         leave(address);

@@ -261,18 +261,18 @@ public final class StatusMapper {
 
     private static String text(AttemptFailure failure) {
         if (knowsNoRights(failure)) {
-            return "the node runs an older version, which knows no rights and no history";
+            return "the node runs an older version, which supports neither access control nor history";
         }
         if (knowsNoReports(failure)) {
-            return "the node runs an older version, which takes checks by updates alone";
+            return "the node runs an older version, which accepts check results only in updates";
         }
         if (lacksReplaceMember(failure)) {
             return "the node runs an older version, which cannot replace a member: remove the member, then add it";
         }
         return isStranger(failure)
-                ? "no node of the registry answers there, but somebody else ("
+                ? "the server is not a registry node ("
                         + description(failure).lines().findFirst().orElse("")
-                        + "); expected: the address of a node for gRPC"
+                        + "); expected: the gRPC address of a node"
                 : FailureText.of(failure.status());
     }
 

@@ -61,7 +61,7 @@ public final class BearerToken {
         } catch (RuntimeException e) {
             // Omit the exception's message, which may contain the token.
             call.fail(Status.UNAUTHENTICATED.withDescription(
-                    "the supplier of the token threw " + e.getClass().getName()));
+                    "the token supplier threw " + e.getClass().getName()));
             return;
         }
         if (token.isEmpty()) {

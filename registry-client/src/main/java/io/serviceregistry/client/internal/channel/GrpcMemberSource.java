@@ -61,7 +61,7 @@ public final class GrpcMemberSource implements MemberSource {
         try {
             InetAddress unused = InetAddress.getByName(host);
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("the name " + host + " means nothing here", e);
+            throw new IllegalArgumentException("unknown host " + host, e);
         }
     }
 }

@@ -153,7 +153,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         }
 
         void cancel() {
-            Objects.requireNonNull(requests).cancel("given up", null);
+            Objects.requireNonNull(requests).cancel("cancelled by the client", null);
             dropSuccessor();
         }
 
@@ -217,7 +217,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
 
         @Override
         public void onCompleted() {
-            onError(new IllegalStateException("ended by the node"));
+            onError(new IllegalStateException("the node closed the stream"));
         }
 
         private void deliver(LeaseKeeper to, KeepAliveResponse answer) {

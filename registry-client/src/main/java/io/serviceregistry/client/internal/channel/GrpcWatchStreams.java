@@ -85,7 +85,7 @@ public final class GrpcWatchStreams implements WatchStreams {
                 }
                 if (exchange.trace.isHeldBack()) {
                     exchange.connection.isFull();
-                    exchange.cancel("held back");
+                    exchange.cancel("the connection is at its stream limit");
                     begin();
                 } else {
                     lookAfter(exchange); // still connecting
@@ -103,7 +103,7 @@ public final class GrpcWatchStreams implements WatchStreams {
             if (exchange != null) {
                 current = null;
                 exchange.connection.giveBack();
-                exchange.cancel("not wanted any more");
+                exchange.cancel("cancelled by the client");
             }
         }
     }
@@ -158,7 +158,9 @@ public final class GrpcWatchStreams implements WatchStreams {
 
         @Override
         public void onCompleted() {
-            onError(Status.UNAVAILABLE.withDescription("ended by the node").asRuntimeException());
+            onError(Status.UNAVAILABLE
+                    .withDescription("the node closed the stream")
+                    .asRuntimeException());
         }
     }
 }

@@ -56,7 +56,7 @@ final class LostNames {
     private StatusOr<List<EquivalentAddressGroup>> kept(String node, StatusOr<List<EquivalentAddressGroup>> found) {
         if (found.hasValue()) {
             if (lost.remove(node) != null) {
-                log.info("The host of {} is found again", node);
+                log.info("The host of {} can be resolved again", node);
             }
             return found;
         }
@@ -64,7 +64,7 @@ final class LostNames {
             lost.clear();
         }
         if (lost.put(node, found.getStatus()) == null) {
-            log.warn("{}; tried again with every call", found.getStatus().getDescription());
+            log.warn("{}; retrying on every call", found.getStatus().getDescription());
         }
         return StatusOr.fromValue(NOWHERE);
     }

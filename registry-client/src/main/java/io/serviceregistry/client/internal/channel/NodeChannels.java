@@ -234,7 +234,7 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
             this.explained = explained;
             CompletableFuture<?> unused = future.whenComplete((answer, error) -> {
                 if (future.isCancelled()) {
-                    call.cancel("given up", null);
+                    call.cancel("cancelled by the client", null);
                 }
             });
         }
@@ -254,7 +254,7 @@ public final class NodeChannels implements NodeTransport, AutoCloseable {
         public void onCompleted() {
             R answer = value;
             if (answer == null) {
-                onError(Status.INTERNAL.withDescription("no answer").asRuntimeException());
+                onError(Status.INTERNAL.withDescription("no response").asRuntimeException());
             } else {
                 future.complete(answer);
             }

@@ -127,7 +127,7 @@ final class NodeResolver extends NameResolver {
 
     private StatusOr<List<EquivalentAddressGroup>> unavailable(Throwable why) {
         return StatusOr.fromStatus(Status.UNAVAILABLE
-                .withDescription("the host of " + node + " cannot be looked up: " + why.getMessage())
+                .withDescription("the host of " + node + " cannot be resolved: " + why.getMessage())
                 .withCause(why));
     }
 

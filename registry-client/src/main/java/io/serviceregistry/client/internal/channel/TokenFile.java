@@ -40,7 +40,7 @@ final class TokenFile implements Supplier<String> {
                 complained = false;
             } catch (IllegalArgumentException e) {
                 if (!complained) {
-                    log.warn("{}; the former token stays", e.getMessage());
+                    log.warn("{}; keeping the previous token", e.getMessage());
                 }
                 complained = true;
             } finally {

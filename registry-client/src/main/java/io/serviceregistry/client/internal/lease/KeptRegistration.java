@@ -331,7 +331,7 @@ public final class KeptRegistration implements LeaseHolder {
                 end(new RegistrationState.Rejected(error));
             } else {
                 // The cause (registry full, access denied, no leader) may clear, so a healthy process keeps retrying.
-                log.info("Not registered {}: {}", asked.spec.key(), error.getMessage());
+                log.info("Failed to register {}; retrying: {}", asked.spec.key(), error.getMessage());
                 era.retry(error, lost != null ? () -> reclaim(lost) : () -> begin(asked.condition, asked.reclaiming));
             }
         }
@@ -358,7 +358,7 @@ public final class KeptRegistration implements LeaseHolder {
 
     private void reclaimed(PendingRegister lost, ResponseHeader header, @Nullable Instance holder) {
         LostRegistration verdict = LostRegistration.of(lost.request, leaseId, holder);
-        log.info("The outcome of registering {} is forgotten; now: {}", lost.spec.key(), verdict);
+        log.info("The registry no longer has the outcome of registering {}; decision: {}", lost.spec.key(), verdict);
         Instance adopted = verdict.adopted();
         RegisterCondition condition = verdict.condition();
         if (adopted != null) {
@@ -388,7 +388,7 @@ public final class KeptRegistration implements LeaseHolder {
                     end(new RegistrationState.Closed());
                 },
                 error -> {
-                    log.info("Could not deregister lease {}; it will lapse: {}", leaseId, error.getMessage());
+                    log.info("Failed to deregister lease {}; it will expire: {}", leaseId, error.getMessage());
                     end(new RegistrationState.Closed());
                 });
     }
@@ -398,7 +398,7 @@ public final class KeptRegistration implements LeaseHolder {
         ifHeld(renewedLeaseId, () -> {
             if (recovered) {
                 log.warn(
-                        "Lease {} of {} had lapsed and was revived",
+                        "Lease {} of {} had expired and was recovered by a renewal",
                         leaseId,
                         desired.current().key());
                 env.news().tell(() -> options.listener().recovered(renewedLeaseId));
@@ -434,7 +434,10 @@ public final class KeptRegistration implements LeaseHolder {
         if (known) {
             return;
         }
-        log.warn("The registry refuses {}; trying on: {}", desired.current().key(), refusal.getMessage());
+        log.warn(
+                "The registry denied access for {}; retrying: {}",
+                desired.current().key(),
+                refusal.getMessage());
         env.news().tell(() -> options.listener().refused(refusal));
         if (leaseId == 0) {
             CompletableFuture<RegistrationState> awaited = settled;
@@ -461,7 +464,7 @@ public final class KeptRegistration implements LeaseHolder {
     private void loseLease() {
         env.keeper().counts().lost();
         log.warn(
-                "Lease {} of {} is not known any more; registering again",
+                "Lease {} of {} is unknown to the registry; registering again",
                 leaseId,
                 desired.current().key());
         env.keeper().drop(leaseId);
@@ -469,7 +472,9 @@ public final class KeptRegistration implements LeaseHolder {
     }
 
     private void fence() {
-        log.warn("Fenced: a newer registration holds {}", desired.current().key());
+        log.warn(
+                "Fenced: a newer registration has replaced {}",
+                desired.current().key());
         end(closing ? new RegistrationState.Closed() : new RegistrationState.Fenced(leaseId));
     }
 

@@ -256,7 +256,7 @@ public final class LeaseKeeper {
         for (String node : List.copyOf(streamsTo)) {
             Attempt oldest = oldestOutstanding(node);
             if (oldest != null && now - oldest.sentNanos >= SILENCE_NANOS) {
-                log.debug("Gave up the renewal stream to {}: silent for {} ms", node, SILENCE_NANOS / 1_000_000);
+                log.debug("Resetting the renewal stream to {}: no response for {} ms", node, SILENCE_NANOS / 1_000_000);
                 reset(node);
                 giveUp(node);
             } else if (oldest == null && !members.contains(node)) {
@@ -271,7 +271,7 @@ public final class LeaseKeeper {
         try {
             streams.reset(node);
         } catch (RuntimeException | Error e) {
-            log.error("Could not give up the renewal stream to {}", node, e); // renewals must continue
+            log.error("Failed to reset the renewal stream to {}", node, e); // renewals must continue
         }
     }
 
@@ -326,7 +326,7 @@ public final class LeaseKeeper {
         try {
             streams.send(node, attempt.correlationId, ids);
         } catch (RuntimeException | Error e) {
-            log.error("Could not send renewals to {}", node, e); // the attempt will time out normally
+            log.error("Failed to send renewals to {}", node, e); // the attempt will time out normally
         }
     }
 
@@ -475,7 +475,7 @@ public final class LeaseKeeper {
         try {
             news.accept(lease.holder);
         } catch (RuntimeException | Error e) {
-            log.error("The holder of lease {} failed", lease.id, e);
+            log.error("The renewal listener of lease {} threw an exception", lease.id, e);
         }
     }
 

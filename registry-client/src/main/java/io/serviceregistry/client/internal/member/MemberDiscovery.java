@@ -119,7 +119,7 @@ public final class MemberDiscovery implements NodeSelector.Witness {
         CompletableFuture<?> unused = source.members()
                 .whenComplete((answer, failure) -> loop.execute(() -> {
                     if (failure != null) {
-                        log.debug("The members are not known: {}", failure.getMessage());
+                        log.debug("Failed to list the cluster members: {}", failure.getMessage());
                         done();
                     } else if (isNews(answer)) {
                         take(answer);
@@ -181,10 +181,10 @@ public final class MemberDiscovery implements NodeSelector.Witness {
             toldUnreachable.remove(address);
         } else if (!expected.isEmpty() && toldUnreachable.add(address)) {
             log.info(
-                    "The member {} cannot be reached at {}, which it names for clients: {}",
+                    "Member {} is unreachable at its advertised client address {}: {}",
                     expected,
                     address,
-                    failure == null ? "another node answers there" : failure.getMessage());
+                    failure == null ? "a different node responded" : failure.getMessage());
         }
     }
 
@@ -196,7 +196,7 @@ public final class MemberDiscovery implements NodeSelector.Witness {
         List<String> before = selector.ring();
         List<String> ring = known.ring(before, random);
         if (!ring.equals(before)) {
-            log.info("The nodes are looked for at {}", ring);
+            log.info("Updated the node addresses to {}", ring);
             selector.change(ring);
         }
         Set<String> kept = new HashSet<>(ring);

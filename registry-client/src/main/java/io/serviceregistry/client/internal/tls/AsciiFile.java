@@ -29,9 +29,9 @@ public record AsciiFile(String role, Path path, String expected) {
                     .replace("\0", "")
                     .replaceFirst(BYTE_ORDER_MARK, "");
         } catch (NoSuchFileException e) {
-            throw wrong("is not there");
+            throw wrong("does not exist");
         } catch (AccessDeniedException e) {
-            throw wrong("may not be read by this user");
+            throw wrong("is not readable by this user");
         } catch (IOException e) {
             throw wrong("cannot be read: " + e.getMessage());
         }

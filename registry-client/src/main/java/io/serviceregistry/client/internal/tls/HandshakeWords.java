@@ -80,14 +80,14 @@ public final class HandshakeWords implements ClientInterceptor {
             logged.clear();
         }
         if (failure.isCertain() && logged.add(address + ' ' + failure.getMessage())) {
-            log.warn("No connection to {}: {}", address, failure.getMessage());
+            log.warn("Failed to connect to {}: {}", address, failure.getMessage());
         }
         return Status.UNAVAILABLE.withDescription(failure.getMessage()).withCause(failure);
     }
 
     private static @Nullable TlsFailure ofTls(Status status) {
         if (causes(status).anyMatch(NotSslRecordException.class::isInstance)) {
-            return new TlsFailure("the node answers in plaintext, and this client speaks TLS alone", true);
+            return new TlsFailure("the node uses plaintext, but this client requires TLS", true);
         }
         Optional<Throwable> refusal =
                 causes(status).filter(CertificateException.class::isInstance).findFirst();
@@ -96,7 +96,7 @@ public final class HandshakeWords implements ClientInterceptor {
         }
         if (wasClosed(status)) {
             return new TlsFailure(
-                    "the connection broke off in the TLS handshake: does the node speak plaintext?", false);
+                    "the connection was closed during the TLS handshake: does the node use plaintext?", false);
         }
         return causes(status)
                 .filter(SSLException.class::isInstance)
@@ -110,11 +110,12 @@ public final class HandshakeWords implements ClientInterceptor {
             return new TlsFailure(String.valueOf(withheld.getMessage()), true); // the token was withheld
         }
         if (causes(status).anyMatch(cause -> String.valueOf(cause.getMessage()).contains(TLS_ALERT))) {
-            return new TlsFailure("the node requires TLS, and this client speaks plaintext", true);
+            return new TlsFailure("the node requires TLS, but this client uses plaintext", true);
         }
         return wasClosed(status)
                 ? new TlsFailure(
-                        "the connection broke off at once: if the node requires TLS, the client needs its CA", false)
+                        "the connection was closed immediately: if the node requires TLS, the client needs its CA",
+                        false)
                 : null;
     }
 

@@ -178,6 +178,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
     }
 
     private static CertificateException notAsked() {
-        return new CertificateException("only servers are judged, by an engine that knows their host");
+        return new CertificateException(
+                "only server certificates can be verified, and only with an SSLEngine that has the peer host");
     }
 }

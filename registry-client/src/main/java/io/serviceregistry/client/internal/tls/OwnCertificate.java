@@ -34,14 +34,14 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
         AsciiFile file = new AsciiFile("TLS key", key, "the certificate's key in PEM, without a password");
         Matcher block = KEY.matcher(file.text());
         if (!block.find()) {
-            throw file.wrong("holds no key, or an encrypted one");
+            throw file.wrong("contains no key, or an encrypted one");
         }
         try {
             byte[] bytes = Base64.getMimeDecoder().decode(RootsFile.base64(block.group(2)));
             return PrivateKeys.otherHalf(
                     block.group(1) == null ? bytes : PrivateKeys.toPkcs8(bytes, certified), certified);
         } catch (GeneralSecurityException | RuntimeException e) {
-            throw file.wrong("is damaged, or of another certificate");
+            throw file.wrong("is damaged, or does not match the certificate");
         }
     }
 

@@ -35,7 +35,7 @@ final class PrivateKeys {
         signature.initVerify(certified);
         signature.update(certified.getEncoded());
         if (!signature.verify(signed)) {
-            throw new SignatureException("another key");
+            throw new SignatureException("the private key does not match the public key");
         }
         return key;
     }

@@ -47,7 +47,7 @@ final class RootsFile {
             }
         }
         if (roots.isEmpty()) {
-            throw file.wrong(text.contains("PRIVATE KEY-----") ? "holds a private key" : "holds no certificate");
+            throw file.wrong(text.contains("PRIVATE KEY-----") ? "contains a private key" : "contains no certificate");
         }
         return List.copyOf(roots);
     }

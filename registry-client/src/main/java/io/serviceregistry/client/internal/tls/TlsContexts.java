@@ -75,10 +75,10 @@ public final class TlsContexts {
     public synchronized boolean reload() {
         OwnCertificate before = own;
         if (rootsMayChange) {
-            attempt("the former roots stay", () -> use(readRoots(tls), own));
+            attempt("keeping the previous roots", () -> use(readRoots(tls), own));
         }
         if (ownMayChange) {
-            attempt("the former certificate stays", () -> use(roots, readOwn(tls)));
+            attempt("keeping the previous certificate", () -> use(roots, readOwn(tls)));
         }
         return !Objects.equals(before, own);
     }

@@ -170,7 +170,7 @@ public final class KeptView implements WatchObserver {
         named.forEach(orphans::resolve);
         if (!orphans.isEmpty()) {
             log.warn(
-                    "The registry does not say what became of {} of the instances of {}; they are kept for now",
+                    "{} instances of {} are missing from the registry without explanation; retaining them for now",
                     orphans.instances().size(),
                     query.service());
         }

@@ -76,7 +76,7 @@ final class ViewFile {
             if (content.remaining() < HEADER_BYTES
                     || content.getLong(0) != MAGIC
                     || content.getInt(Long.BYTES) != checksum(content)) {
-                log.warn("{} is damaged, or of another version; it is ignored", file);
+                log.warn("Ignoring view cache file {}: it is corrupt or has an unsupported version", file);
                 return Optional.empty();
             }
             content.position(HEADER_BYTES);
@@ -90,10 +90,10 @@ final class ViewFile {
             return Optional.empty();
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             // IllegalArgumentException indicates a value that no node would send.
-            log.warn("{} cannot be read; it is ignored", file, e);
+            log.warn("Ignoring view cache file {}: it cannot be parsed", file, e);
             return Optional.empty();
         } catch (IOException e) {
-            log.warn("{} cannot be read: {}; the view begins with nothing", file, e.toString());
+            log.warn("Ignoring view cache file {}: it cannot be read: {}", file, e.toString());
             return Optional.empty();
         }
     }

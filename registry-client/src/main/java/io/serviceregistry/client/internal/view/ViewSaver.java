@@ -75,7 +75,7 @@ final class ViewSaver {
             failing = false;
         } catch (IOException | RuntimeException e) {
             if (!failing) {
-                log.warn("A view cannot be saved: {}", e.toString()); // logged once, not every second
+                log.warn("Failed to write a view cache file: {}", e.toString()); // logged once, not every second
             }
             failing = true;
         }

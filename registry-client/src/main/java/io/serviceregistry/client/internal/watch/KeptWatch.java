@@ -256,12 +256,12 @@ public final class KeptWatch {
                 return;
             }
             if (loop.nowNanos() - heardAtNanos >= SILENT_NANOS) {
-                log.info("Node {} says nothing on a watch; another is asked", node);
+                log.info("Watch stream from node {} timed out; switching to another node", node);
                 env.nodes().failed(node, loop.nowNanos());
-                reconnect(because(ErrorReason.UNREACHABLE, "silent for too long"), 0);
+                reconnect(because(ErrorReason.UNREACHABLE, "the stream timed out"), 0);
             } else if (!env.nodes().ring().contains(node)) {
-                log.debug("Node {} is not a member any more; another is asked", node);
-                reconnect(because(ErrorReason.UNREACHABLE, "no member any more"), 0);
+                log.debug("Node {} is no longer a member; moving the watch to another node", node);
+                reconnect(because(ErrorReason.UNREACHABLE, "the node is no longer a member"), 0);
             } else {
                 listenOn(number);
             }
@@ -336,21 +336,24 @@ public final class KeptWatch {
         boolean mayMove =
                 heardAtNanos - movedAtNanos >= STALE_NANOS && env.nodes().ring().size() > 1;
         if (ageNanos > STALE_NANOS && mayMove) {
-            log.info("Node {} has been cut off for a while; another is asked", node);
+            log.info("Node {} is stale and may be partitioned; moving the watch to another node", node);
             movedAtNanos = heardAtNanos;
-            reconnect(because(ErrorReason.NO_QUORUM, "the node hears of no majority, and what it tells may be old"), 0);
+            reconnect(because(ErrorReason.NO_QUORUM, "the node has no quorum, so its data may be stale"), 0);
         }
     }
 
     private void lost(AttemptFailure failure) {
         RegistryException error = StatusMapper.toException(failure, CallKind.READ, "Watch at " + node);
-        log.debug("A watch has lost its stream: {}", error.getMessage());
+        log.debug("A watch stream failed: {}", error.getMessage());
         if (error.reason() == ErrorReason.INVALID_FIELD) {
             end(new WatchState.Rejected(error));
             return;
         }
         if (error instanceof AccessRefusedException && state().refusal().isEmpty()) {
-            log.warn("The registry refuses the watch of {}; trying on: {}", query.services(), error.getMessage());
+            log.warn(
+                    "The registry denied access for the watch of {}; retrying: {}",
+                    query.services(),
+                    error.getMessage());
         }
         boolean otherRights =
                 error.reason() == ErrorReason.PERMISSION_CHANGED || error instanceof AccessRefusedException;

@@ -92,7 +92,7 @@ class CallCountsTest {
         nodes.node(first, request -> new Reply.Silence());
         nodes.node(second, request -> answer(found));
         discover();
-        assertThat(countsOf("Discover")).as("underway").isEqualTo(new Calls(0, 0, 0, 1, 0));
+        assertThat(countsOf("Discover")).as("in flight").isEqualTo(new Calls(0, 0, 0, 1, 0));
         scheduler.advance(Duration.ofSeconds(3));
         assertThat(countsOf("Discover")).isEqualTo(new Calls(1, 0, 0, 2, 1));
         assertThat(countsOf("Register")).isEqualTo(NONE);
@@ -120,7 +120,7 @@ class CallCountsTest {
         caller.close();
         assertThat(countsOf("Discover")).isEqualTo(new Calls(0, 1, 0, 1, 0));
         discover();
-        assertThat(countsOf("Discover")).as("refused at once").isEqualTo(new Calls(0, 2, 0, 1, 0));
+        assertThat(countsOf("Discover")).as("rejected immediately").isEqualTo(new Calls(0, 2, 0, 1, 0));
     }
 
     @Test

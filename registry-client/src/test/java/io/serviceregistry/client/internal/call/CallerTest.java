@@ -156,7 +156,7 @@ class CallerTest {
             allNodes(request -> answer(Status.UNIMPLEMENTED.asRuntimeException()));
             assertThat(failureOf(discover(), Duration.ofMillis(10)))
                     .isInstanceOf(UnavailableException.class)
-                    .hasMessageContaining("no node of the registry answers there");
+                    .hasMessageContaining("the server is not a registry node");
             assertThat(nodes.sent()).hasSize(3);
         }
 
@@ -248,7 +248,7 @@ class CallerTest {
         void silenceIsToldByTheTimeThatTheCallHad() {
             allNodes(request -> new Reply.Silence());
             assertThat(failureOf(discover(), DEADLINE))
-                    .hasMessageMatching("Discover, at last at [abc]:1: no answer within 10 s");
+                    .hasMessageMatching("Discover, last attempt at [abc]:1: no answer within 10 s");
         }
 
         @Test

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 class FailureTextTest {
     @Test
     void itIsSaidWhatIsWrongWithAnAddress() {
-        assertThat(of(new UnknownHostException("registry-1"))).isEqualTo("nobody knows a host of that name");
+        assertThat(of(new UnknownHostException("registry-1"))).isEqualTo("unknown host");
         assertThat(of(new ConnectException("Connection refused")))
-                .isEqualTo("Connection refused: nobody listens there");
+                .isEqualTo("Connection refused: nothing is listening at this address");
     }
 
     private static String of(Exception cause) {

@@ -27,7 +27,7 @@ class NodeSelectorTest {
         selector.failed(first, now);
         assertThat(pick(false, NONE)).isEqualTo(second);
         advance(Duration.ofHours(1));
-        assertThat(pick(false, NONE)).as("it works there, so why go back").isEqualTo(second);
+        assertThat(pick(false, NONE)).as("stays on the working node").isEqualTo(second);
     }
 
     @Test
@@ -38,7 +38,7 @@ class NodeSelectorTest {
         assertThat(pick(false, NONE)).isEqualTo(second);
         selector.failed(second, now);
         selector.settle(second);
-        assertThat(pick(false, NONE)).as("a suspect comes last nonetheless").isNotEqualTo(second);
+        assertThat(pick(false, NONE)).as("a failed node still comes last").isNotEqualTo(second);
     }
 
     @Test
@@ -70,7 +70,7 @@ class NodeSelectorTest {
         selector.failed(second, now);
         assertThat(pick(true, NONE)).isEqualTo(first);
         advance(Duration.ofMillis(501));
-        assertThat(pick(true, NONE)).as("on probation").isEqualTo(second);
+        assertThat(pick(true, NONE)).as("trial attempt").isEqualTo(second);
         assertThat(pick(true, NONE)).isEqualTo(first);
         selector.answered(second);
         assertThat(pick(true, NONE)).isEqualTo(second);
@@ -99,9 +99,7 @@ class NodeSelectorTest {
         assertThat(pick(false, NONE)).isEqualTo(second);
         selector.change(List.of("d:1", first));
         assertThat(pick(false, NONE)).isEqualTo("d:1");
-        assertThat(pick(false, Set.of("d:1", first)))
-                .as("never one that has left")
-                .isNotEqualTo(second);
+        assertThat(pick(false, Set.of("d:1", first))).as("never a removed node").isNotEqualTo(second);
     }
 
     private String pick(boolean preferLeader, Set<String> tried) {

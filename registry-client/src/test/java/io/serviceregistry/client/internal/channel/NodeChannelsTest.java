@@ -59,7 +59,7 @@ class NodeChannelsTest {
         try (NodeChannels channels = channels(asked -> loopbackIf(false))) {
             assertThatThrownBy(() -> status(channels, "registry_n1:" + port).join())
                     .isInstanceOf(CompletionException.class)
-                    .hasMessageContaining("the host of registry_n1:" + port + " cannot be looked up");
+                    .hasMessageContaining("the host of registry_n1:" + port + " cannot be resolved");
         }
     }
 

@@ -82,8 +82,7 @@ class LeaseCountsTest {
         scheduler.advance(Duration.ofMillis(4_100));
         assertThat(leases().sent()).isEqualTo(2);
         assertThat(leases().unanswered()).isEqualTo(2);
-        scheduler.advance(
-                Duration.ofSeconds(30)); // the hung stream is reset; its timeouts are not counted twice
+        scheduler.advance(Duration.ofSeconds(30)); // the hung stream is reset; its timeouts are not counted twice
         assertThat(leases().unanswered()).isBetween(leases().sent() - 2, leases().sent());
     }
 

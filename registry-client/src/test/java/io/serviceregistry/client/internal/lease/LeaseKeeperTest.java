@@ -146,7 +146,7 @@ class LeaseKeeperTest {
             assertThat(nodes.sent().stream().skip(1)).extracting(Sent::node).containsOnly("d");
             assertThat(nodes.resets()).containsExactly("a");
             assertThat(holder.renewals)
-                    .as("the last answer of a counts")
+                    .as("the last response from node a counts")
                     .isEqualTo(nodes.sent().size());
             assertThat(holder.silences).isZero();
         }

@@ -72,7 +72,9 @@ class MemberDiscoveryTest {
         begin();
         members.are(20, "n1=a:1", "n2=b:1", "n3=c:1", "n4=d:1");
         look();
-        assertThat(selector.ring()).as("nobody was met there").containsExactlyInAnyOrderElementsOf(CONFIGURED);
+        assertThat(selector.ring())
+                .as("the new address is not verified")
+                .containsExactlyInAnyOrderElementsOf(CONFIGURED);
         members.meets("d:1", "n4");
         look();
         assertThat(selector.ring()).containsExactlyInAnyOrder("a:1", "b:1", "c:1", "d:1");
@@ -122,7 +124,7 @@ class MemberDiscoveryTest {
         assertThat(selector.ring()).containsExactlyInAnyOrderElementsOf(CONFIGURED);
         assertThat(members.greeted()).contains("inside-3:7400").doesNotContain("inside-1:7400", "inside-2:7400");
         assertThat(members.kept())
-                .as("no connection is left to where nobody was met")
+                .as("no connection to an unverified address is retained")
                 .doesNotContain("inside-3:7400");
         members.meets("c:1", "n3");
         look();
@@ -141,7 +143,7 @@ class MemberDiscoveryTest {
         look();
         assertThat(selector.ring()).contains("d:1");
         scheduler.advance(Duration.ofMinutes(7));
-        assertThat(selector.ring()).as("nobody knows better for minutes").doesNotContain("d:1");
+        assertThat(selector.ring()).as("no newer list arrived for minutes").doesNotContain("d:1");
     }
 
     @Test

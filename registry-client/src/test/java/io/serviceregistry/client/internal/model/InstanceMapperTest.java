@@ -188,7 +188,7 @@ class InstanceMapperTest {
     @Test
     void aQueryWithoutAPreferenceNamesNoNumberForIt() {
         DiscoverRequest plain = RequestMapper.discover(ServiceQuery.of("payments"));
-        assertThat(plain.getMinInZone()).as("refused without a zone").isZero();
+        assertThat(plain.getMinInZone()).as("rejected without a zone").isZero();
         assertThat(plain.getWithoutLeaseState()).isFalse();
         assertThat(RequestMapper.discover(ServiceQuery.of("payments").withPreferredZone("eu-1"))
                         .getMinInZone())
@@ -217,7 +217,7 @@ class InstanceMapperTest {
         assertThat(emptyPage.matching()).isEqualTo(7);
         assertThat(emptyPage.spilledOver()).isTrue();
         assertThat(emptyPage.nextPageToken()).isEqualTo("next");
-        assertThat(emptyPage.whyEmpty()).as("a page after others").isEmpty();
+        assertThat(emptyPage.whyEmpty()).as("a later page").isEmpty();
         assertThat(AnswerMapper.instances(answer.toBuilder()
                                 .setEmptyReason(io.serviceregistry.proto.v1.EmptyReason.EMPTY_REASON_FILTERED_OUT)
                                 .build())

@@ -44,8 +44,8 @@ class RootsFileTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', holds no certificate",
-        "-----END PRIVATE KEY-----, holds a private key",
+        "'', contains no certificate",
+        "-----END PRIVATE KEY-----, contains a private key",
         "-----BEGIN CERTIFICATE-----AAAA, ends within a certificate",
         "-----BEGIN CERTIFICATE-----AAAA-----END CERTIFICATE-----, is damaged in certificate 1"
     })

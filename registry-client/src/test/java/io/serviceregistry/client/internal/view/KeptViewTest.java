@@ -140,7 +140,7 @@ class KeptViewTest {
 
         scheduler.advance(TTL.minusSeconds(5));
         assertThat(ids(view.current().healthy()))
-                .as("whoever holds i-1 would have come back by now")
+                .as("a live i-1 would have registered again by now")
                 .containsExactly("i-2");
         assertThat(view.current().source()).isEqualTo(Source.REGISTRY);
     }

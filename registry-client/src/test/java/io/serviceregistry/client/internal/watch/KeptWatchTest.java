@@ -96,7 +96,7 @@ class KeptWatchTest {
         follow(7, "i-1");
         SimWatchStreams.Opened lost = streams.last();
         lost.breakOff(Status.UNAVAILABLE.asRuntimeException());
-        assertThat(ids()).as("it serves what it knows").containsExactly("i-1");
+        assertThat(ids()).as("serves the last state").containsExactly("i-1");
         assertThat(watch.state()).isInstanceOf(WatchState.Connecting.class);
 
         scheduler.advance(SPREAD);
@@ -172,7 +172,7 @@ class KeptWatchTest {
         refuseThreeTimes();
         assertThat(lastRead()).isEqualTo(Consistency.CONSISTENCY_LOCAL);
         follow(7, "i-1");
-        assertThat(another.age()).as("nobody has said how old it is").isEmpty();
+        assertThat(another.age()).as("no bookmark has reported the age").isEmpty();
         streams.last().send(bookmark(7, 60_000));
         assertThat(another.age()).contains(Duration.ofMinutes(1));
     }
@@ -246,7 +246,7 @@ class KeptWatchTest {
         next.send(bookmark(7, 12_000));
         scheduler.advance(SPREAD);
         assertThat(next.isCancelled())
-                .as("where nobody is up to date, moving helps nobody")
+                .as("no immediate second move if all nodes are stale")
                 .isFalse();
         scheduler.advance(Duration.ofSeconds(10));
         next.send(bookmark(7, 22_000));

@@ -187,7 +187,7 @@ class SharedWatchStreamsTest {
             responses.add(response);
             if (response.hasChanges()) {
                 assertThat(response.getChanges().getFromRevision())
-                        .as("what it knows already is not told again")
+                        .as("no change is delivered twice")
                         .isGreaterThanOrEqualTo(state.current().revision());
             }
             state.take(response);
