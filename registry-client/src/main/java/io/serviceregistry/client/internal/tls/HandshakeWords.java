@@ -87,7 +87,7 @@ public final class HandshakeWords implements ClientInterceptor {
 
     private static @Nullable TlsFailure ofTls(Status status) {
         if (causes(status).anyMatch(NotSslRecordException.class::isInstance)) {
-            return new TlsFailure("the node uses plaintext, but this client requires TLS", true);
+            return new TlsFailure("the node uses plaintext, but this client uses only TLS", true);
         }
         Optional<Throwable> refusal =
                 causes(status).filter(CertificateException.class::isInstance).findFirst();
